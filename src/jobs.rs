@@ -10,6 +10,7 @@ use lockstep_chat::Label;
 use lockstep_gateway::job::{Job, JobSpec, drive};
 use lockstep_gateway::state::ClientApi;
 use lockstep_gateway::upkeep::contacts::Contacts;
+use lockstep_jobs::access_record::AccessRecordJob;
 use lockstep_jobs::backup::BackupJob;
 use lockstep_jobs::bucket::BucketJob;
 use lockstep_jobs::certificate::CertificateJob;
@@ -35,6 +36,7 @@ use std::sync::atomic::Ordering;
 
 fn all() -> Vec<Listed> {
     vec![
+        listed(|_| Some(AccessRecordJob::default())),
         listed(|_| Some(StepsJob::default())),
         listed(|_| Some(AppsJob)),
         listed(backup),

@@ -128,7 +128,7 @@ kubectl delete pvc --selector "$processes"
 helm install lockstep /docker/chart --values my-values.yaml --set hold=true,gateways.replicas=0 >/dev/null
 eventually kubectl exec lockstep-node-1 --container hold -- true
 kubectl cp chat.backup lockstep-node-1:/data/chat.backup --container hold
-kubectl exec lockstep-node-1 --container hold -- sh -c 'lockstep restore chat.backup --sign-out && rm chat.backup'
+kubectl exec lockstep-node-1 --container hold -- sh -c 'lockstep restore chat.backup --sign-out --yes && rm chat.backup'
 change hold=false
 change gateways.replicas=2
 eventually is_healthy 3 2

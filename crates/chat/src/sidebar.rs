@@ -6,6 +6,7 @@ use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChan
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::keys::compose;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
@@ -34,7 +35,7 @@ pub struct Sidebar {
 }
 
 fn key(user: &UserName) -> Vec<u8> {
-    compose(b'S', &["sidebar", user.as_str()], None)
+    compose(Family::Sidebar, &[user.as_str()], None)
 }
 
 fn of(store: &Overlay<'_>, user: &UserName) -> Result<Sidebar> {

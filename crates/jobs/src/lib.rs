@@ -2,6 +2,7 @@
 //!
 //! `docs/internals/outgoing.md` explains the jobs for push and mail.
 
+pub mod access_record;
 pub mod backup;
 pub mod bucket;
 pub mod certificate;

@@ -53,7 +53,7 @@ impl Made {
 }
 
 /// These texts sort as their times do.
-fn time_in_name(at_s: i64) -> String {
+pub(crate) fn time_in_name(at_s: i64) -> String {
     Timestamp::from_second(at_s).unwrap_or_default().strftime("%Y-%m-%dT%H-%M-%SZ").to_string()
 }
 

@@ -1,11 +1,12 @@
 //! A repository of backups in a folder or a bucket. `docs/internals/backups.md` has its format and its rules.
 //!
 //! Reading order: `place` and `folder` (where objects lie), `keys`, `objects` (their names and lists), `catalog` (which
-//! backups stay), `writer`, and `reader`.
+//! backups stay), `writer`, `reader`, and `access` (the records beside the backups).
 //!
 //! Not here: the content of a backup (`src/backup` of the program), and the choice of the machine that makes it
 //! (`lockstep_gateway::upkeep::backups`).
 
+mod access;
 mod catalog;
 mod error;
 mod folder;
@@ -17,6 +18,7 @@ mod reader;
 mod tests;
 mod writer;
 
+pub use access::AccessName;
 pub use catalog::{Catalog, Made};
 pub use error::Error;
 pub use folder::require_space;

@@ -100,10 +100,14 @@ impl Repository {
     }
 
     pub(crate) async fn get(&self, name: &str) -> Result<Vec<u8>, Error> {
+        self.get_up_to(name, OBJECT_BYTES_MAX).await
+    }
+
+    pub(crate) async fn get_up_to(&self, name: &str, bytes_max: usize) -> Result<Vec<u8>, Error> {
         let owned = name.to_owned();
         let found = match &self.0 {
-            Backend::Folder(folder) => folder.run(move |folder| folder.get(&owned, OBJECT_BYTES_MAX)).await?,
-            Backend::Bucket(bucket) => bucket.get(name, OBJECT_BYTES_MAX).await?,
+            Backend::Folder(folder) => folder.run(move |folder| folder.get(&owned, bytes_max)).await?,
+            Backend::Bucket(bucket) => bucket.get(name, bytes_max).await?,
         };
         found.ok_or_else(|| Error::Missing(name.to_owned()))
     }

@@ -1,10 +1,12 @@
 //! Finds the backups in a repository, and opens one with the recovery key. It needs no cluster, and writes nothing.
 
+use crate::access::AccessName;
 use crate::catalog::{Catalog, Made};
 use crate::error::Error;
 use crate::keys::{PublicKey, RecoveryKey};
 use crate::objects::{FORMAT, HEADS, Head, List, Objects};
 use crate::place::Repository;
+use serde::de::DeserializeOwned;
 use std::collections::BTreeMap;
 use std::fmt;
 
@@ -97,6 +99,30 @@ impl Reader {
         let ends = all.chunk_by(|one, next| one.series == next.series).filter_map(|series| series.last());
         let is_ancestor = |end: &BackupName| self.head.ancestors.get(&end.series) >= Some(&end.number);
         ends.filter(|end| end.series != self.name.series && !is_ancestor(end)).collect()
+    }
+
+    /// The access records of this backup's history, the oldest first: those of its own series, and of each series that
+    /// began after the one before it had ended. A series that ran at the same time is a rival, such as a trial restore.
+    pub async fn access_names(&self) -> Result<Vec<AccessName>, Error> {
+        let backups = self.repository.backups().await?;
+        let times_of = |series: &str| {
+            Vec::from_iter(backups.iter().filter(|name| name.series == series).map(|name| name.time.as_str()))
+        };
+
+        let all = self.repository.access_names().await?;
+        let (mut chosen, others): (Vec<_>, Vec<_>) = all.into_iter().partition(|name| name.series == self.name.series);
+        let own_end = times_of(&self.name.series).into_iter().max().unwrap_or(&self.name.time);
+        for other in others {
+            let end = chosen.last().map_or(own_end, |last| own_end.max(&last.time));
+            if times_of(&other.series).into_iter().min().is_some_and(|begin| begin >= end) {
+                chosen.push(other);
+            }
+        }
+        Ok(chosen)
+    }
+
+    pub async fn access_record<T: DeserializeOwned>(&self, name: &AccessName) -> Result<T, Error> {
+        self.repository.get_access(name, &self.key).await
     }
 
     /// This backup as an item of its catalog.

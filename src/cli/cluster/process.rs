@@ -43,6 +43,7 @@ pub struct Arguments {
 pub fn node(arguments: &Arguments) -> Result<ExitCode, CommandError> {
     let (settings, _pid_file) = begin(arguments, Role::Node)?;
     refuse_unfinished_restore(&settings.node.data_dir)?;
+    delete_draft(&settings.node.data_dir);
     let node = crate::node::run(node_plan(&settings, &arguments.config)?, settings.metrics_listen());
     let stopped = block_on(node).map_err(CommandError::new)?;
     Ok(exit_code(stopped))
@@ -89,6 +90,17 @@ pub fn refuse_unfinished_restore(data_dir: &std::path::Path) -> Result<(), Comma
         )));
     }
     Ok(())
+}
+
+/// Deletes the data of a backup that an interrupted restore has left in this folder.
+pub fn delete_draft(folder: &std::path::Path) {
+    let draft = folder.join(DRAFT);
+    match std::fs::remove_dir_all(&draft) {
+        Ok(()) => log::info!("deleted {}, which an interrupted restore had left", draft.display()),
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => {}
+        // The chat matters more, and `lockstep erase` names the folder.
+        Err(error) => log::warn!("{} has the data of a backup, and cannot be deleted: {error}", draft.display()),
+    }
 }
 
 pub fn exit_code(stopped: Stopped) -> ExitCode {

@@ -51,6 +51,12 @@ pub struct Arguments {
     confirmation: Confirmation,
 }
 
+impl From<TableError> for CommandError {
+    fn from(error: TableError) -> Self {
+        StorageError::from(error).into()
+    }
+}
+
 impl From<StorageError> for CommandError {
     fn from(error: StorageError) -> Self {
         Self::new(error.to_string())

@@ -39,6 +39,12 @@ impl Confirmation {
         }
         if ask().await { Ok(()) } else { Err(CommandError::new("the answer was not yes. Nothing was changed")) }
     }
+
+    /// For a step that the command can leave out. Without a terminal, only `--yes` agrees.
+    pub async fn offer(&self, effects: &[String]) -> bool {
+        let can_agree = self.yes || (stdin().is_terminal() && stderr().is_terminal());
+        !effects.is_empty() && can_agree && self.require(effects).await.is_ok()
+    }
 }
 
 /// Each effect is a sentence without its full stop.

@@ -4,6 +4,7 @@
 
 mod backups;
 pub mod leftovers;
+mod replaced;
 
 use crate::cli::common::CommandError;
 use crate::cli::common::confirmation::Confirmation;
@@ -21,8 +22,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
-const BACKUPS: &str = "Backup files and exports keep what they hold. Make a new full backup, and delete the earlier ones.\n\
-                       Also delete data directories that were put aside, such as the folders `before-…` of a restore.";
+const BACKUPS: &str =
+    "Backup files and exports keep what they hold. Make a new full backup, and delete the earlier ones.";
 
 #[derive(Debug, Args)]
 pub struct Arguments {
@@ -95,21 +96,26 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
         arguments.confirmation.require(backups::effect(&operator).await?.as_slice()).await?;
     }
 
+    let deleted = replaced::offer_to_delete(&config, &arguments.confirmation).await?;
+
     let request = operator.write(RecordAct { act: Act::Erase.into() }).await?;
     let states = wait(&operator, request, patience).await;
     let bucket = sweep_bucket(&operator).await.err().map(|failure| safe(&failure.text));
     let deletion = if arguments.delete_earlier_backups { Some(backups::delete_earlier(&operator).await) } else { None };
     let are_backups_new = deletion == Some(Ok(()));
     let backups_failure = deletion.and_then(Result::err).map(|failure| safe(&failure.text));
-    let leftovers = leftovers::all(&operator, &config, are_backups_new).await;
+    let mut leftovers = leftovers::all(&operator, &config, are_backups_new).await;
+    // The report of this machine's node may be older than the deletion.
+    leftovers.retain(|leftover| !deleted.contains(&leftover.place));
+    let has_remainder = bucket.is_some() || leftovers.iter().any(|leftover| leftover.is_replaced_data);
 
-    let is_erased = bucket.is_none() && !states.is_empty() && states.values().all(|state| *state == State::Erased);
+    let is_erased = !has_remainder && !states.is_empty() && states.values().all(|state| *state == State::Erased);
     let nodes = Vec::from_iter(
         states.iter().map(|(id, state)| json!({ "id": id, "state": state.name(), "detail": state.text() })),
     );
     let head = if is_erased {
         "Deleted texts and files are erased from all data nodes."
-    } else if bucket.is_some() {
+    } else if has_remainder {
         "NOT EVERYTHING is erased."
     } else {
         "NOT ALL data nodes have erased."
@@ -118,6 +124,7 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let lines = std::iter::once(head.to_owned())
         .chain(lines)
         .chain(bucket.iter().map(|why| format!("NOT ERASED: {why}")))
+        .chain(deleted.iter().map(|folder| format!("The folder {} is deleted.", safe(folder))))
         .chain(are_backups_new.then(|| "This cluster's earlier nightly backups are deleted.".to_owned()))
         .chain(backups_failure.iter().map(|why| format!("The earlier backups are NOT DELETED: {why}")))
         .chain(leftovers.iter().map(|leftover| format!("NOT CLEANED: {leftover}")))

@@ -5,6 +5,7 @@ use crate::backup::Summary;
 use crate::cli::common::{CommandError, block_on, secret};
 use clap::Args;
 use futures_util::{StreamExt, stream};
+use lockstep_chat::restoring::AccessRecord;
 use lockstep_chat::{Manifest, PIECE_BYTES, Packed, Piece};
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;
@@ -13,6 +14,7 @@ use lockstep_outgoing::bucket::{Bucket, BucketAddress, BucketSettings};
 use lockstep_outgoing::http::Policy;
 use lockstep_protocol::backup::Record;
 use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::version::NEWEST;
 use lockstep_repository::{BackupName, Error, Made, PART_BYTES_MAX, Place, Reader, RecoveryKey, Repository};
 use lockstep_setup::portable::Portable;
 use lockstep_setup::proxy::ProxyFlags;
@@ -119,13 +121,32 @@ pub struct Opening {
 /// One backup of a repository.
 pub struct Opened {
     reader: Reader,
+    name: BackupName,
+    /// The last backups of the other histories at its address.
+    rivals: Vec<BackupName>,
     /// For errors.
     title: PathBuf,
     skips_damage: bool,
 }
 
 impl Opening {
-    pub async fn open(&self, address: &Path, outgoing: &ProxyFlags) -> Result<Opened, CommandError> {
+    /// Refuses to choose between rival histories. The newest backup may be that of a trial restore.
+    pub async fn open_for_restore(&self, address: &Path, outgoing: &ProxyFlags) -> Result<Opened, CommandError> {
+        let opened = self.open(address, outgoing).await?;
+        if self.at.is_some() || opened.rivals.is_empty() {
+            opened.warn_of_rivals();
+            return Ok(opened);
+        }
+
+        let line = |name: &BackupName| format!("\n  --at {name}    the history whose last backup is of {}", name.time);
+        let choices = String::from_iter(opened.rivals.iter().chain([&opened.name]).map(line));
+        Err(CommandError::usage(format!(
+            "this address has the backups of several histories, such as those before and after a restore or a recovery. \
+             Each may have writes that the others lack. Nothing was changed. Choose one:{choices}"
+        )))
+    }
+
+    async fn open(&self, address: &Path, outgoing: &ProxyFlags) -> Result<Opened, CommandError> {
         let authorities =
             self.trust.as_deref().map(lockstep_net::tls::certificates).transpose().map_err(CommandError::new)?;
         let policy = Policy::new(Vec::new(), authorities.unwrap_or_default()).through(outgoing.proxy()?);
@@ -141,19 +162,12 @@ impl Opening {
             }
             opened => opened.map_err(with_damage_hint)?,
         };
-        for other in reader.other_histories(&all) {
-            complain(format_args!(
-                "lockstep: WARNING: the backup of {} may have writes that the chosen one, of {}, lacks. It ends \
-                 another history, such as the one before a restore or a recovery. To take it, use --at {other}",
-                other.time, name.time
-            ));
-        }
-
+        let rivals = reader.other_histories(&all).into_iter().cloned().collect();
         let skips_damage = self.skip_damaged_files;
         if !skips_damage {
             reader.require_all().await.map_err(with_damage_hint)?;
         }
-        Ok(Opened { skips_damage, ..Opened::new(reader, &name, &place) })
+        Ok(Opened { skips_damage, rivals, ..Opened::new(reader, &name, &place) })
     }
 
     fn choose(&self, all: &[BackupName], place: &Place) -> Result<BackupName, CommandError> {
@@ -201,7 +215,34 @@ fn with_damage_hint(error: Error) -> CommandError {
 
 impl Opened {
     pub fn new(reader: Reader, name: &BackupName, place: &Place) -> Self {
-        Self { reader, title: format!("the backup of {} in {place}", name.time).into(), skips_damage: false }
+        let title = format!("the backup of {} in {place}", name.time).into();
+        Self { reader, name: name.clone(), rivals: Vec::new(), title, skips_damage: false }
+    }
+
+    fn warn_of_rivals(&self) {
+        for other in &self.rivals {
+            complain(format_args!(
+                "lockstep: WARNING: the backup of {} may have writes that the chosen one, of {}, lacks. It ends \
+                 another history, such as the one before a restore or a recovery. To take it, use --at {other}",
+                other.time, self.name.time
+            ));
+        }
+    }
+
+    /// The readable access records of this backup's history, the oldest first.
+    pub async fn access_records(&self) -> Result<Vec<AccessRecord>, CommandError> {
+        let mut records = Vec::new();
+        for name in self.reader.access_names().await? {
+            match self.reader.access_record::<AccessRecord>(&name).await {
+                Ok(record) if record.version <= NEWEST => records.push(record),
+                Ok(_) => return Err(Error::Later(format!("the access record of {}", name.time)).into()),
+                Err(error @ (Error::WrongKey(_) | Error::Damaged(_) | Error::Missing(_))) => {
+                    complain(format_args!("lockstep: the access record of {} is unreadable: {error}", name.time));
+                }
+                Err(error) => return Err(error.into()),
+            }
+        }
+        Ok(records)
     }
 
     /// Decrypts the store and all files. Also returns how many files are left out.
@@ -286,5 +327,9 @@ impl Opened {
 
 /// Decrypts all of one backup.
 pub fn check(address: &Path, opening: &Opening, outgoing: &ProxyFlags) -> Result<(Summary, u64), CommandError> {
-    block_on(async { opening.open(address, outgoing).await?.check().await })
+    block_on(async {
+        let opened = opening.open(address, outgoing).await?;
+        opened.warn_of_rivals();
+        opened.check().await
+    })
 }

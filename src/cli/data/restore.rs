@@ -3,10 +3,10 @@
 //! The data is written to a folder inside the data directory, which may be a mount point, and moved when it is whole.
 //! With `--replace`, that folder lies beside the server's data, which stay as they are until then.
 
+mod access;
+mod erasures;
 mod installer;
-mod later_changes;
-mod later_ends;
-mod later_settings;
+mod newer;
 mod origin;
 mod scheduled;
 
@@ -21,15 +21,15 @@ use crate::cli::cluster::recover::{VIEWS_SKIPPED, fresh_incarnation, single_node
 use crate::cli::cluster::second_cluster::refuse_beside_others;
 use crate::cli::common::confirmation::{Confirmation, announce};
 use crate::cli::common::settings_file::{self, Wanted};
-use crate::cli::common::terminal::{moment, print, safe};
+use crate::cli::common::terminal::print;
 use crate::cli::common::{CommandError, block_on};
 use crate::node::Signals;
 use crate::settings::{Changes, Role, Settings};
+use access::Access;
 use clap::Args;
 use installer::NameConflict;
-use later_ends::{Compared, LaterEnds};
 use lockstep_actors::engine::Engine;
-use lockstep_chat::{Act, ReadHasOnCall, RecordAct, SilenceAlerts, export};
+use lockstep_chat::{Act, RecordAct};
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;
 use lockstep_gateway::upkeep::backups::Backups;
@@ -38,13 +38,14 @@ use lockstep_parse::instants::instant;
 use lockstep_protocol::change::Reason;
 use lockstep_protocol::ids::{ClusterId, Incarnation, NodeId, ViewNumber};
 use lockstep_protocol::log::Batch;
-use lockstep_protocol::storage::{PaxosState, StorageError};
+use lockstep_protocol::storage::PaxosState;
 use lockstep_protocol::store;
 use lockstep_protocol::view::{Seat, View};
 use lockstep_setup::flags::Machine;
 use lockstep_setup::folder::Folder;
 use lockstep_setup::plan::Plan;
 use lockstep_setup::portable::Portable;
+use newer::Newer;
 use origin::Origin;
 use serde_json::json;
 use std::collections::BTreeSet;
@@ -54,13 +55,10 @@ use std::os::unix::fs::{DirBuilderExt, MetadataExt, lchown};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-const WARNING: &str = "The accounts are as they were at the backup. Users who were disabled later are active again, and \
-                       revoked tokens, removed passkeys and replaced passwords work again.";
-const REMEDY: &str = "disable these users and revoke these tokens again. Remove these passkeys with \
-                      `lockstep user reset-passkeys HANDLE`. Also correct the e-mail addresses that have changed.";
 const REAL_SERVER: &str =
     "this makes a real server, which sends mail, rings people and writes backups. For a trial, add --rehearsal";
-const OTHER_HISTORY: &str = "the data of this server do not continue this backup. It may be the backup of another team";
+const OTHER_TEAM: &str =
+    "the data of this server have nothing in common with this backup. It may be the backup of another team";
 const OTHER_NODES: &str = "Then start the other data nodes, each with an empty data directory.";
 
 #[derive(Debug, Args)]
@@ -78,7 +76,7 @@ pub struct Restore {
     /// End all browser sessions and password links, and add the restore to the audit trail
     #[arg(long)]
     sign_out: bool,
-    /// Take accounts and settings from the backup, although the server's newer data have later removals, revocations or settings
+    /// Take accounts, credentials, members and settings from the backup, too. That undoes a wrong removal or a thief's work, and every other change of access since the backup
     #[arg(long)]
     keep_access: bool,
     /// Print the answer as JSON
@@ -98,8 +96,9 @@ pub struct Restore {
 struct Founded {
     cluster: ClusterId,
     former_folder: Option<String>,
-    /// `None` without newer data.
-    compared: Option<Compared>,
+    access: Access,
+    /// Whether the data that the restore replaces are of the backup's team.
+    is_own_team: bool,
     held_messages: usize,
     /// The settings that the new data needs. The earlier data would not start with them.
     changes: Changes,
@@ -120,7 +119,7 @@ impl Restore {
     async fn restore(&self) -> Result<ExitCode, CommandError> {
         let opened = match &self.files[..] {
             [address] if repository::is_address(address) => {
-                Some(self.opening.open(address, &self.machine.outgoing).await?)
+                Some(self.opening.open_for_restore(address, &self.machine.outgoing).await?)
             }
             _ => None,
         };
@@ -151,10 +150,11 @@ impl Restore {
         };
         let founded = self.bootstrap_in(&draft, (&mut settings, config), &origin, &last).await.map_err(discard)?;
 
+        let mut doubts = if settings.outgoing.rehearsal { Vec::new() } else { founded.access.doubts() };
+        doubts.extend((replaced.is_some() && !founded.is_own_team).then(|| OTHER_TEAM.to_owned()));
+        self.confirm(&doubts).await.map_err(discard)?;
+
         if let Some(folder) = replaced {
-            if founded.compared.is_none() {
-                self.confirm_other_history().await.map_err(discard)?;
-            }
             clear_server(folder, &settings, true).map_err(discard)?;
         }
         if let Some(folder) = &server {
@@ -169,11 +169,10 @@ impl Restore {
     /// The draft exists by now. So Ctrl-C gives an error, after which the caller deletes it.
     ///
     /// The handlers stay afterwards, so no signal cuts the short move of the data.
-    async fn confirm_other_history(&self) -> Result<(), CommandError> {
+    async fn confirm(&self, effects: &[String]) -> Result<(), CommandError> {
         let mut signals = Signals::new().map_err(CommandError::new)?;
-        let effects = [OTHER_HISTORY.to_owned()];
         tokio::select! {
-            answer = self.confirmation.require(&effects) => answer,
+            answer = self.confirmation.require(effects) => answer,
             _ = signals.next() => Err(CommandError::new("the restore is stopped. Nothing was changed")),
         }
     }
@@ -204,7 +203,13 @@ impl Restore {
             drop(installer); // A data directory has its id from the beginning.
             installer = fill(settings, draft, origin)?;
         }
+
+        let newer = Newer::find(installer.kv(), (origin, last), (settings, config)).await?;
         installer.raise_old_version()?;
+        let access = Access::decide(&mut installer, &newer.records, last.head.made_at, self.keep_access)?;
+        let alerts = installer.restored()?.resume_alerts(&newer.ended_alerts)?;
+        installer.change_store(alerts)?;
+
         let former_folder = origin.install_files(&mut installer).await?;
         if server.is_some() {
             forget_others(&mut installer, settings)?;
@@ -215,20 +220,13 @@ impl Restore {
             installer.change_vault(|backups: Backups| backups.restored(last.head.made_at, made))?;
         }
 
-        silence_alerts(&mut installer)?;
-        let mut later = LaterEnds::find(&mut installer, last, settings, config)?;
-        let outdated = later.as_mut().map(|later| std::mem::take(&mut later.outdated)).unwrap_or_default();
-        let compared = match later {
-            Some(later) if self.keep_access => Some(later.without_repeat()),
-            Some(later) => Some(later.repeat(&mut installer)?),
-            None => None,
-        };
-        let held_messages = scheduled::hold(&mut installer, settings.gateway_url().trim_end_matches('/'), &outdated)?;
+        let held_messages =
+            scheduled::hold(&mut installer, settings.gateway_url().trim_end_matches('/'), &newer.outdated)?;
 
         let cluster = bootstrap(installer, settings, last, self.sign_out)?;
         // After a rehearsal, the real cluster still needs its folder.
         let former_folder = if settings.outgoing.rehearsal { None } else { former_folder };
-        Ok(Founded { cluster, former_folder, compared, held_messages, changes })
+        Ok(Founded { cluster, former_folder, access, is_own_team: newer.is_own_team, held_messages, changes })
     }
 
     /// On a machine without settings, first makes the folder of a server.
@@ -258,32 +256,13 @@ impl Restore {
         settings: &Settings,
         config: &Path,
         last: &Summary,
-        Founded { cluster, former_folder, compared, held_messages, .. }: Founded,
+        Founded { cluster, former_folder, access, held_messages, .. }: Founded,
         differing: Option<String>,
     ) {
-        let sessions = if self.sign_out {
-            "All browser sessions and password links are ended."
-        } else {
-            "Browser sessions and password links of the backup work again. --sign-out would end them."
-        };
         let server = Folder::of(config);
-        let first = match server {
-            Some(_) => "Block the port for browsers in the firewall before you start the server. Then",
-            None => "Before you start the gateways,",
-        };
-        let warning = match &compared {
-            Some(Compared { repeated: Some(_), last_write, .. }) => format!(
-                "The newer data of this machine end at {}. If other machines served after that, repeat the removals of that time.",
-                moment(&instant(*last_write))
-            ),
-            Some(_) | None => format!("{WARNING} {first} {REMEDY}"),
-        };
-
         let mut lines = vec![format!("{} has {}.", settings.node.data_dir.display(), describe(last))];
-        lines.extend(compared.iter().flat_map(compared_lines));
-        if !settings.outgoing.rehearsal {
-            lines.extend([format!("WARNING: {warning}"), sessions.to_owned()]);
-        }
+        lines.extend(access.report());
+        lines.extend(self.sign_out.then(|| "All browser sessions and password links are ended.".to_owned()));
         if held_messages > 0 {
             lines.push(format!("Scheduled messages that return to their authors as drafts: {held_messages}."));
         }
@@ -308,12 +287,10 @@ impl Restore {
         let answer = json!({
             "cluster": cluster.to_string(),
             "index": index,
-            "warning": warning,
             "signed_out": self.sign_out,
             "former_folder": former_folder,
-            "repeated": compared.as_ref().map(|compared| &compared.repeated),
-            "kept_settings": compared.as_ref().map(|compared| &compared.settings),
-            "later_changes": compared.as_ref().map(|compared| &compared.changes),
+            "access_known_until": instant(access.known_until),
+            "access_changes": access.changes,
             "held_messages": held_messages,
         });
         print(self.json, &answer, lines);
@@ -335,7 +312,7 @@ fn move_into_place(draft: &Path, directory: &Path, config: &Path) -> Result<(), 
 
     let draft = inside.as_path();
     let is_root = fs::metadata(draft).is_ok_and(|made| made.uid() == 0);
-    Engine::relocate(draft, directory).map_err(StorageError::from)?;
+    Engine::relocate(draft, directory)?;
     remove(draft)?;
     if is_root {
         chown_tree(directory, config).map_err(|error| {
@@ -359,21 +336,6 @@ fn chown_tree(path: &Path, config: &Path) -> std::io::Result<()> {
         lchown(path, Some(wanted.uid()), Some(wanted.gid()))?;
     }
     Ok(())
-}
-
-fn compared_lines(Compared { repeated, settings, changes, .. }: &Compared) -> Vec<String> {
-    let list = |title: &str, items: &[String]| {
-        let title = (!items.is_empty()).then(|| title.to_owned());
-        Vec::from_iter(title.into_iter().chain(items.iter().map(|item| format!("  {}", safe(item)))))
-    };
-
-    let ends = repeated.as_deref().unwrap_or_default();
-    [
-        list("Access that has ended since the backup stays ended, unless you restore with --keep-access:", ends),
-        list("These settings stay as they were before the restore:", settings),
-        list("The audit trail has these changes since the backup. Each is undone, unless a line above has that very change:", changes),
-    ]
-    .concat()
 }
 
 /// From here on, the server does not start until a restore has succeeded. Its witness belongs to the former cluster.
@@ -420,19 +382,11 @@ fn fill(settings: &Settings, draft: &Path, origin: &Origin<'_>) -> Result<Instal
 /// Removes the other machines of the former cluster, and the results of all chores. This server reports its own again.
 fn forget_others(installer: &mut Installer, settings: &Settings) -> Result<(), CommandError> {
     let kv = installer.storage.kv_mut();
-    let members = store::members(kv).map_err(StorageError::from)?;
+    let members = store::members(kv)?;
     let mut others = BTreeSet::from_iter(members.iter().filter(|one| !one.removed).map(|one| one.peer.voter.clone()));
     others.retain(|voter| *voter != settings.node_voter() && Some(voter) != settings.witness_voter().as_ref());
     others.into_iter().try_for_each(|voter| installer.append(Batch::Remove(voter)))?;
     installer.change_vault(|_| Chores::default())
-}
-
-/// Adds no entry to a backup without on-call teams, so that its content stays exact.
-fn silence_alerts(installer: &mut Installer) -> Result<(), CommandError> {
-    if export::read(installer.storage.kv_mut(), &ReadHasOnCall).map_err(StorageError::from)? == Ok(true) {
-        installer.operate(SilenceAlerts.into())?;
-    }
-    Ok(())
 }
 
 /// Returns the new cluster.

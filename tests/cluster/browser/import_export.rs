@@ -48,7 +48,7 @@ fn a_team_that_moved_in_reads_its_messages_after_a_restore() {
     cluster.kill_all();
     cluster.wipe(1);
     let config = cluster.path("node-1.toml");
-    let restored = Command::new(BINARY).args(["restore", &whole, "--config"]).arg(config).status();
+    let restored = Command::new(BINARY).args(["restore", "--yes", &whole, "--config"]).arg(config).status();
     assert!(restored.expect("it runs").success());
     cluster.node(1).start();
     cluster.gateways.iter_mut().for_each(Process::start);

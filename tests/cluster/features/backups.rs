@@ -59,8 +59,8 @@ fn a_chain_of_backups_is_checked_and_restored_as_a_whole_with_a_warning() {
     site.operate(&["backup", "b", "--since", "a"]).is(0, &["the changes after"]);
     site.operate(&["backup", "c", "--since", "b"]).is(0, &["the changes after"]);
     site.init("new", &[2], &[2]);
-    let restored = site.run(&["restore", "a", "b", "c", "--config", "new/node-1/lockstep.toml"]);
-    restored.is(0, &["has everything up to entry", "WARNING", "disable these users and revoke these tokens again"]);
+    let restored = site.run(&["restore", "a", "b", "c", "--config", "new/node-1/lockstep.toml", "--yes"]);
+    restored.is(0, &["has everything up to entry", "there are no newer data", "Repeat the removals"]);
 
     site.run(&["backup", "check", "b"]).is(0, &["b is whole: the changes after"]);
     site.run(&["backup", "check", "a", "b", "c"]).is(0, &["3 backups are whole", "everything up to entry"]);

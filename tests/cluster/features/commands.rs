@@ -108,7 +108,7 @@ fn the_audit_trail_has_sign_ins_backups_exports_and_a_restore_that_ends_sessions
     operator(&cluster, &["backup", &backup]);
     cluster.kill_all();
     cluster.wipe(1);
-    assert_eq!(operator(&cluster, &["restore", &backup, "--sign-out"])["signed_out"], true);
+    assert_eq!(operator(&cluster, &["restore", &backup, "--sign-out", "--yes"])["signed_out"], true);
     cluster.node(1).start();
     cluster.gateways[0].start();
     for kind in ["private_export_started", "backup_started", "backup_restored"] {

@@ -71,16 +71,8 @@ fn a_restore_lets_no_leaver_back_in_and_still_undoes_deletions() {
     }
 
     let printed = restore(&mut cluster, "before-tuesday", "");
-    for line in [
-        "ada is disabled",
-        "lea is disabled, is erased",
-        "kim becomes an admin",
-        "max leaves \"hiring\"",
-        "as drafts: 1.",
-        "loses the token \"read\"",
-        "as drafts: 1.",
-    ] {
-        assert!(printed.contains(line) && !printed.contains("NOT REPEATED"), "{line}: {printed}");
+    for line in ["removed: ada, lea", "erased: lea", "became an admin: kim", "\"hiring\"", "as drafts: 1."] {
+        assert!(printed.contains(line) && !printed.contains("NOT "), "{line}: {printed}");
     }
 
     let working =
@@ -101,10 +93,25 @@ fn a_restore_lets_no_leaver_back_in_and_still_undoes_deletions() {
     eventually("the risks", || has_risks(ids(&cluster, &kim)).then_some(()));
 
     // The flag skips the ends. The next restore still finds them in the earlier folder.
-    assert!(restore(&mut cluster, "before-wednesday", " --keep-access").contains("user disabled  ada, lea"));
+    assert!(restore(&mut cluster, "before-wednesday", " --keep-access").contains("undone:\n  removed: ada, lea"));
     assert!(works(&cluster, &tokens["admin"]));
-    restore(&mut cluster, "before-thursday", "");
+    restore(&mut cluster, "before-thursday", " --yes");
     assert!(!works(&cluster, &tokens["admin"]));
+}
+
+#[test]
+fn a_second_restore_of_a_later_backup_keeps_the_removals_since_the_first_one() {
+    let (mut cluster, tokens) = closed(SMALL);
+    let lea = format!("Bearer {}", add_user(&cluster, "lea"));
+    for command in ["backup monday.backup", "user add kim", "backup tuesday.backup", "user disable lea"] {
+        operate(&cluster, command).is(0, &[]);
+    }
+    restore(&mut cluster, "before-wednesday", "");
+    operate(&cluster, "user disable bob").is(0, &[]);
+
+    fs::rename(cluster.path("tuesday.backup"), cluster.path("monday.backup")).expect("moved");
+    assert!(restore(&mut cluster, "before-thursday", "").contains("removed: bob, lea"));
+    assert_eq!([&tokens["admin"], &tokens["member"], &lea].map(|token| works(&cluster, token)), [true, false, false]);
 }
 
 #[test]
@@ -118,7 +125,7 @@ fn a_restore_reads_the_last_write_before_a_crash_also_under_another_node_id() {
 
     let mut restore = operators_command(&cluster, "restore monday.backup");
     let output = restore.env("LOCKSTEP__NODE__ID", "9").output().expect("the program");
-    assert!(String::from_utf8_lossy(&output.stdout).contains("bob is disabled"), "{output:?}");
+    assert!(String::from_utf8_lossy(&output.stdout).contains("removed: bob"), "{output:?}");
 }
 
 #[test]
@@ -146,18 +153,12 @@ fn a_restore_takes_no_setting_back_but_a_shorter_retention() {
         operate(&cluster, command).is(0, &[]);
     }
 
-    let printed = restore(&mut cluster, "before-tuesday", "");
-    for part in [
-        "nora keeps the earlier end",
-        "SCIM",
-        "recovery key",
-        "the second factor",
-        "retention of legal",
-        "deploy sees only",
-        "serves no guests",
-    ] {
-        assert!(printed.contains(part) && !printed.contains("NOT "), "{part}: {printed}");
-    }
+    restore(&mut cluster, "before-tuesday", "");
+    let shown = |command| operate(&cluster, command).is(0, &[]).to_owned();
+    let users = shown("user list");
+    let line_of = |name| users.lines().find(|line| line.starts_with(name)).unwrap_or_default();
+    assert!(line_of("nora").contains("2099-01-2") && line_of("bob").contains("guest"), "{users}");
+    assert!(shown("auth show").contains("required") && shown("app list").contains("invited"));
 
     let status = |token: &str| Person(&cluster, token).asks("GET", "/scim/v2/Users", NONE).status;
     assert_eq!([status(&old_token), status(&new_token)], [401, 200]);
@@ -186,8 +187,8 @@ fn a_restore_without_newer_data_sends_no_overdue_message_and_is_a_risk() {
     });
     operate(&cluster, "backup monday.backup").is(0, &[]);
 
-    let printed = restore(&mut cluster, "lost", "");
-    assert!(printed.contains("WARNING") && printed.contains("as drafts: 1."), "{printed}");
+    let printed = restore(&mut cluster, "lost", " --yes");
+    assert!(printed.contains("there are no newer data") && printed.contains("as drafts: 1."), "{printed}");
 
     let bob = Person(&cluster, &tokens["member"]);
     eventually("the notice", || bob.is_told("overdue").then_some(()));

@@ -186,8 +186,12 @@ fn the_backup_of_another_team_at_the_address_is_not_taken_unseen() {
     let (_, name) = refused.is(1, &["The last backup that this key opens"]).rsplit_once("--at ").expect("a name");
     operate(&cluster, &format!("{CHECK} --at {}", name.trim())).is(0, &["the backup is whole"]);
 
-    let replace = operators_command(&cluster, "restore vault --key-file other-key --dir own --replace");
-    operate(&cluster, "restore vault --key-file other-key --dir own --replace").is(2, &["Add --yes"]);
+    let restore = "restore vault --key-file other-key --dir own --replace";
+    let refused = operate(&cluster, restore);
+    let (_, newest) = refused.is(2, &["several histories"]).rsplit_once("--at ").expect("a choice");
+    let restore = format!("{restore} --at {}", newest.split(' ').next().expect("a name"));
+    let replace = operators_command(&cluster, &restore);
+    operate(&cluster, &restore).is(2, &["Add --yes"]);
     assert!(Terminal::run(replace).interrupt().contains("the backup of another team"));
     assert!(cluster.path("own/data/engine").exists() && !cluster.path("own/restoring").exists());
 }
@@ -306,4 +310,87 @@ fn the_program_age_opens_the_store_of_a_backup() {
         done >store.backup";
     Ended::of(Command::new("sh").current_dir(cluster.path("")).args(["-ec", script])).is(0, &[]);
     operate(&cluster, "backup check store.backup").is(0, &["is whole"]);
+}
+
+/// The time and the series of the only access record.
+fn access_record(cluster: &Cluster) -> Option<String> {
+    let names = fs::read_dir(cluster.path("vault/access")).ok()?.flatten().map(|entry| entry.file_name());
+    let [name] = Vec::from_iter(names).try_into().ok()?;
+    name.into_string().ok()?.strip_suffix(".age").map(str::to_owned)
+}
+
+#[test]
+fn a_restore_on_a_fresh_machine_learns_of_removals_from_the_access_record() {
+    let (mut cluster, tokens) = closed(SMALL);
+    set_backups(&cluster);
+    let first = eventually("the first record", || access_record(&cluster));
+    let stored = fs::read(cluster.path(&format!("vault/access/{first}.age"))).expect("a file");
+    assert!(stored.starts_with(b"age-encryption.org/"));
+
+    // A gateway looks for changes at its start, and then every few minutes. Records of the same second share a name.
+    operate(&cluster, "user disable bob").is(0, &[]);
+    let second = || lockstep_actors::wall_clock::now().0 / 1_000_000;
+    let disabled_in = second();
+    eventually("the next second", || (second() > disabled_in).then_some(()));
+    cluster.gateways[0].stop();
+    cluster.gateways[0].start();
+    eventually("a newer record", || access_record(&cluster).filter(|name| *name != first));
+
+    cluster.kill_all();
+    cluster.wipe(1);
+    operate(&cluster, "restore vault --key-file key").is(0, &["removed: bob", "--keep-access"]);
+    cluster.node(1).start();
+    cluster.gateways[0].start();
+    let status = |role: &str| Person(&cluster, &tokens[role]).asks("GET", "/v1/channels", &Value::Null).status;
+    assert_eq!([status("admin"), status("member")], [200, 401]);
+}
+
+#[test]
+fn a_restore_asks_without_newer_data_and_refuses_to_choose_between_histories() {
+    let (mut cluster, _) = closed(SMALL);
+    set_backups(&cluster);
+    operate(&cluster, "backup --now").is(0, &[]);
+    cluster.kill_all();
+    cluster.wipe(1);
+    let _ = fs::remove_dir_all(cluster.path("vault/access"));
+
+    let mut heads = Vec::from_iter(fs::read_dir(cluster.path("vault/backups")).expect("a folder").flatten());
+    heads.sort_by_key(fs::DirEntry::file_name);
+    let first = heads[0].file_name().to_string_lossy().replace(".age", "");
+    let restore = format!("restore vault --key-file key --at {first}");
+    operate(&cluster, &restore).is(2, &["there are no newer data", "Add --yes"]);
+    assert!(!cluster.data_dir(1).join("restoring").exists());
+
+    // This cluster is like a trial: it backs up to the same address, and lacks the writes of the second backup.
+    operate(&cluster, &format!("{restore} --yes")).is(0, &[]);
+    cluster.node(1).start();
+    cluster.gateways[0].start();
+    operate(&cluster, "backup --now").is(0, &[]);
+    let refused = operate(&cluster, "restore vault --key-file key --dir real --yes");
+    assert_eq!(refused.is(2, &["several histories"]).matches("\n  --at ").count(), 2);
+    assert!(!cluster.path("real").exists());
+}
+
+#[test]
+fn erase_fails_until_the_folder_of_a_restore_is_deleted_and_a_start_deletes_a_draft() {
+    let mut cluster = Cluster::ready(SMALL);
+    Uploader::of(&cluster).post(1_000);
+    set_backups(&cluster);
+    cluster.kill_all();
+    let port = gate::free_address();
+    let ports = format!("--listen {port} --address 127.251.{}.{}", port.port() / 250, port.port() % 250 + 1);
+    operate(&cluster, &format!("restore vault --key-file key --rehearsal --dir copy {ports}")).is(0, &[]);
+    operate(&cluster, "restore vault --key-file key --dir copy --replace").is(0, &["the earlier data are now in"]);
+    fs::create_dir_all(cluster.path("copy/restoring/engine")).expect("as an interrupted restore leaves it");
+
+    let mut serve = Command::new(BINARY);
+    serve.current_dir(cluster.path("")).args(["serve", "--dir", "copy"]).env("LOCKSTEP__DISK__RESERVE_BYTES", "0");
+    serve.env("LOCKSTEP__METRICS__LISTEN", gate::free_address().to_string());
+    let _server = Helper::start(serve, &[port]);
+    assert!(!cluster.path("copy/restoring").exists());
+
+    let erase = "erase --config copy/lockstep.toml";
+    operate(&cluster, erase).is(1, &["NOT EVERYTHING is erased", "NOT CLEANED", "/before-"]);
+    operate(&cluster, &format!("{erase} --yes")).is(0, &["this deletes", "is deleted."]);
+    assert!(!operate(&cluster, erase).is(0, &[]).contains("before-"));
 }

@@ -157,7 +157,7 @@ fn restore(team: &mut Team, files: &[Posted]) {
     team.servers.iter_mut().for_each(Process::kill);
     team.ports.clear();
 
-    team.run(&format!("restore vault --key-file key {}", team.next_place().1.join(" ")));
+    team.run(&format!("restore vault --key-file key --yes {}", team.next_place().1.join(" ")));
     team.start(&["serve"]);
     team.client().downloads(files);
     for (words, hits) in [("failover", 2), ("change+123456", 1)] {

@@ -225,7 +225,7 @@ fn restore_and_erase_name_the_former_folder_until_it_is_deleted() {
 
     cluster.kill_all();
     cluster.wipe(1);
-    operate(&cluster, "restore moved.backup").is(0, &[&former]);
+    operate(&cluster, "restore moved.backup --yes").is(0, &[&former]);
     cluster.node(1).start();
     cluster.gateways[0].start();
     operate(&cluster, "erase").is(0, &["NOT CLEANED", &former]);

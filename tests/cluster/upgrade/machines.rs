@@ -284,7 +284,7 @@ fn restored(backup: &Path, authorization: Option<String>) -> Cluster {
     let mut cluster = Cluster::ready(SMALL);
     cluster.kill_all();
     cluster.wipe(1);
-    cluster.command(Today, &["restore", &backup.to_string_lossy()]);
+    cluster.command(Today, &["restore", "--yes", &backup.to_string_lossy()]);
 
     cluster.authorization = authorization;
     cluster.node(1).start();

@@ -80,7 +80,7 @@ impl Team {
     pub fn restore(&mut self, arguments: &[&str]) {
         self.cluster.kill_all();
         self.cluster.wipe(1);
-        self.cluster.command(Today, &[&["restore"], arguments].concat());
+        self.cluster.command(Today, &[&["restore", "--yes"], arguments].concat());
         self.start_as(Today, Today);
     }
 

@@ -110,6 +110,11 @@ impl AccountAttribute {
         }
     }
 
+    /// Whether a restore keeps its newer value.
+    pub(crate) fn is_access(&self) -> bool {
+        self.rules().needs_admin || matches!(self, Self::Email(_) | Self::NewEmail(_))
+    }
+
     /// No profile shows `RefusesGuests`. Its event would be a failed delivery for a new app, which does not run yet.
     fn is_announced(&self) -> bool {
         self.rules().is_public && !matches!(self, Self::RefusesGuests(_))

@@ -1,6 +1,7 @@
 //! Grants: what an assistant may do for its person. A grant belongs to a token, and goes with it.
 
 use crate::request::reach::Granted;
+use crate::table::family::Family;
 use crate::table::keys::compose;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
@@ -9,7 +10,7 @@ use crate::types::names::UserName;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-pub(crate) const POLICY: &[u8] = b"Gassistants\0";
+pub(crate) const POLICY: &[u8] = Family::AssistantPolicy.prefix();
 
 /// The most conversations that a person can choose. They travel in the code of OAuth, and so in an address.
 pub const GRANTED_MAX: usize = 50;
@@ -56,11 +57,11 @@ pub(crate) fn policy(store: &Overlay<'_>) -> Result<AssistantPolicy> {
 }
 
 pub(crate) fn key(user: &UserName, id: TokenId) -> Vec<u8> {
-    compose(b'G', &["grant", user.as_str()], Some(id.0.0))
+    compose(Family::Grant, &[user.as_str()], Some(id.0.0))
 }
 
 pub(crate) fn activity_key(user: &UserName, id: TokenId) -> Vec<u8> {
-    compose(b'G', &["activity", user.as_str()], Some(id.0.0))
+    compose(Family::GrantActivity, &[user.as_str()], Some(id.0.0))
 }
 
 pub(crate) fn find(store: &Overlay<'_>, user: &UserName, id: TokenId) -> Result<Option<Grant>> {

@@ -7,6 +7,7 @@ use super::steps::{self, Cause};
 use super::{find, rings, save, timeline};
 use crate::on_call::{self, RingDelivery};
 use crate::request::context::Context;
+use crate::table::family::Family;
 use crate::table::keys::compose;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
@@ -30,7 +31,7 @@ tagged! {
 }
 
 pub(super) fn key(user: &UserName) -> Vec<u8> {
-    compose(b'S', &["alert", "delivered", user.as_str()], None)
+    compose(Family::Alert, &["delivered", user.as_str()], None)
 }
 
 fn of(store: &Overlay<'_>, user: &UserName) -> Result<Delivered> {

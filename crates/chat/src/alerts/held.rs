@@ -7,6 +7,7 @@ use super::members::SENDERS_MAX;
 use super::records::{GroupMember, INSTANCES_MAX, Roster};
 use super::seconds_after;
 use crate::on_call::{AlertTask, id_key};
+use crate::table::family::Family;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::alerts::AlertCard;
@@ -65,14 +66,14 @@ pub(super) fn of(store: &Overlay<'_>, source: SourceId, key: &[u8; 32]) -> Resul
 }
 
 fn held_key(source: SourceId, key: &[u8; 32]) -> Vec<u8> {
-    [&id_key("held", source)[..], key].concat()
+    [&id_key(Family::HeldFiring, source)[..], key].concat()
 }
 
 impl Group {
     /// A source has 65,536 slots, so no job removes records. A collision forgets an end, whose late copy then rings.
     fn slot_of(&self, fingerprint: u64) -> (Vec<u8>, u64) {
         let hash = fingerprint ^ self.key.first_chunk().copied().map_or(0, u64::from_le_bytes);
-        ([&id_key("over", self.source)[..], &(hash as u16).to_be_bytes()].concat(), hash)
+        ([&id_key(Family::EndedMember, self.source)[..], &(hash as u16).to_be_bytes()].concat(), hash)
     }
 
     fn ending(&self, store: &Overlay<'_>, fingerprint: u64) -> Result<Option<Ending>> {

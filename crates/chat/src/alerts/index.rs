@@ -6,6 +6,7 @@ use super::records::{OPEN_ALERTS_MAX, OPEN_PAGES_MAX, PAGES_SHARE};
 use super::{find, key, prefix};
 use crate::request::context::Context;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::keys::{compose, id_of, under};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, decode, encode};
@@ -35,7 +36,7 @@ tagged! {
 
 /// The prefix of a team's alerts in one channel.
 pub(super) fn section(list: &str, channel: &ChannelName, team: TeamId) -> Vec<u8> {
-    compose(b'S', &["alert", list, channel.as_str()], Some(team.0.0))
+    compose(Family::Alert, &[list, channel.as_str()], Some(team.0.0))
 }
 
 pub(super) fn key_in(section: &[u8], id: AlertId) -> Vec<u8> {
@@ -94,7 +95,7 @@ pub(crate) fn has_open(store: &Overlay<'_>, team: TeamId) -> Result<bool> {
 }
 
 pub(crate) fn open_in(store: &Overlay<'_>, channel: &ChannelName) -> Result<BTreeSet<Timestamp>> {
-    let range = under(&compose(b'S', &["alert", OPEN, channel.as_str()], None), None);
+    let range = under(&compose(Family::Alert, &[OPEN, channel.as_str()], None), None);
     store.pairs(&range)?.keys().map(|key| id_of(key)).collect()
 }
 

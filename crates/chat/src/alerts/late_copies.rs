@@ -6,6 +6,7 @@
 use super::index;
 use super::report::{AlertSignal, SourceReport};
 use crate::on_call::id_key;
+use crate::table::family::Family;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::time::Timestamp;
@@ -15,7 +16,7 @@ const GUARD_US: u64 = 10 * 60 * 1_000_000;
 /// The record of an instance, and its hash.
 fn slot_of(report: &SourceReport, instance: u64) -> (Vec<u8>, u64) {
     let hash = instance ^ index::hash_of(&report.key).first_chunk().copied().map_or(0, u64::from_le_bytes);
-    ([&id_key("ended", report.source)[..], &(hash as u16).to_be_bytes()].concat(), hash)
+    ([&id_key(Family::EndedInstance, report.source)[..], &(hash as u16).to_be_bytes()].concat(), hash)
 }
 
 fn ended_at(store: &Overlay<'_>, report: &SourceReport, instance: u64) -> Result<Option<Timestamp>> {

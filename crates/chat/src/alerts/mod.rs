@@ -33,7 +33,7 @@ mod page;
 pub mod reads;
 pub mod records;
 pub(crate) mod report;
-mod restore;
+pub(crate) mod restore;
 mod review;
 mod rings;
 mod silences;
@@ -61,6 +61,7 @@ use crate::on_call::{self, OnCallTeam, require_valid, seconds_after};
 use crate::request::context::Context;
 use crate::request::read::Reader;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::keys::compose;
 use crate::table::kv::Result;
 use crate::table::notes;
@@ -76,11 +77,11 @@ use crate::types::time::Timestamp;
 use records::{ALERT_TEXT_BYTES_MAX, alert_of};
 
 fn key(word: &str, id: impl Into<Timestamp>) -> Vec<u8> {
-    compose(b'S', &["alert", word], Some(id.into().0))
+    compose(Family::Alert, &[word], Some(id.into().0))
 }
 
 fn prefix(word: &str) -> Vec<u8> {
-    compose(b'S', &["alert", word], None)
+    compose(Family::Alert, &[word], None)
 }
 
 /// Also finds an alert of the current entry, whose message has no block yet.

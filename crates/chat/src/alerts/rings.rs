@@ -11,6 +11,7 @@ use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
+use crate::table::family::Family;
 use crate::table::keys::{compose, name_of, under};
 use crate::table::kv::{KeyRange, Result};
 use crate::table::overlay::{Overlay, encode};
@@ -32,11 +33,11 @@ pub(super) const OWED: &str = "owed";
 type Stored = (AlertRing, Option<ChannelName>);
 
 fn key(list: &str, user: &UserName, alert: AlertId) -> Vec<u8> {
-    compose(b'S', &["alert", list, user.as_str()], Some(alert.0.0))
+    compose(Family::Alert, &[list, user.as_str()], Some(alert.0.0))
 }
 
 fn range(list: &str, user: &UserName) -> KeyRange {
-    under(&compose(b'S', &["alert", list, user.as_str()], None), None)
+    under(&compose(Family::Alert, &[list, user.as_str()], None), None)
 }
 
 /// Newest first.

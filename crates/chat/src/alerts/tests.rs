@@ -4,6 +4,7 @@ mod access;
 mod defaults;
 mod news;
 mod policies;
+mod restores;
 mod silences;
 mod sources;
 mod upkeep;

@@ -10,6 +10,7 @@ use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChan
 use crate::request::reach;
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::keys::{compose, under};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
@@ -28,7 +29,7 @@ pub(super) const MONTH_SECONDS: u64 = 30 * 24 * 60 * 60;
 type Stored = (TestRing, AlertTimer);
 
 fn key(user: &UserName) -> Vec<u8> {
-    compose(b'S', &["alert", "test", user.as_str()], None)
+    compose(Family::Alert, &["test", user.as_str()], None)
 }
 
 pub(super) fn last_of(store: &Overlay<'_>, user: &UserName) -> Result<Option<TestRing>> {

@@ -10,6 +10,7 @@ use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChan
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
+use crate::table::family::Family;
 use crate::table::keys::{compose, under};
 use crate::table::kv::{Direction, KeyRange, Result};
 use crate::table::overlay::{Overlay, decode, encode};
@@ -28,7 +29,7 @@ pub struct LateEvent {
 }
 
 fn event_key(app: &UserName, id: Option<u64>) -> Vec<u8> {
-    compose(b'S', &["app-late", app.as_str()], id)
+    compose(Family::LateEvent, &[app.as_str()], id)
 }
 
 fn events_after(app: &UserName, id: Option<u64>) -> KeyRange {

@@ -12,6 +12,7 @@ use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::sign_in::Concealed;
 use crate::table::failure::Failure;
+use crate::table::family::Family;
 use crate::table::keys::{compose, under};
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
@@ -71,11 +72,11 @@ pub struct StoredApp {
 }
 
 fn key(name: &UserName) -> Vec<u8> {
-    compose(b'S', &["app", name.as_str()], None)
+    compose(Family::App, &[name.as_str()], None)
 }
 
 fn progress_key(name: &UserName) -> Vec<u8> {
-    compose(b'S', &["app-progress", name.as_str()], None)
+    compose(Family::AppProgress, &[name.as_str()], None)
 }
 
 pub(crate) fn exists(store: &Overlay<'_>, name: &UserName) -> Result<bool> {
@@ -83,7 +84,7 @@ pub(crate) fn exists(store: &Overlay<'_>, name: &UserName) -> Result<bool> {
 }
 
 pub(crate) fn all(store: &Overlay<'_>) -> Result<Vec<AppRecord>> {
-    store.records(&under(&compose(b'S', &["app"], None), None))
+    store.records(&under(&compose(Family::App, &[], None), None))
 }
 
 /// A disabled account has no tokens. A weaker token does not count, because an app both reads and posts.

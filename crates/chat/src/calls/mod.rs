@@ -8,6 +8,7 @@ pub mod reads;
 use crate::channels::conversations;
 use crate::request::context::Context;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::keys::{compose, under};
 use crate::table::kv::Result;
 use crate::table::notes;
@@ -31,11 +32,11 @@ pub struct RunningCall {
 }
 
 fn key(channel: &ChannelName) -> Vec<u8> {
-    compose(b'S', &["call", channel.as_str()], None)
+    compose(Family::Call, &[channel.as_str()], None)
 }
 
 fn index(store: &Overlay<'_>) -> Result<Vec<(ChannelName, Timestamp)>> {
-    store.records(&under(&compose(b'S', &["call"], None), None))
+    store.records(&under(&compose(Family::Call, &[], None), None))
 }
 
 fn with_note(store: &Overlay<'_>, (channel, id): (ChannelName, Timestamp)) -> Result<Option<RunningCall>> {

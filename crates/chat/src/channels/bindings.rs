@@ -8,6 +8,7 @@ use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChan
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::keys::compose;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
@@ -30,7 +31,7 @@ impl TypedName {
 }
 
 fn count_key(user: &UserName) -> Vec<u8> {
-    compose(b'G', &["b", user.as_str()], None)
+    compose(Family::NameBinding, &[user.as_str()], None)
 }
 
 fn key(user: &UserName, name: TypedName) -> Vec<u8> {

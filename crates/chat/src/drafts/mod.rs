@@ -10,6 +10,7 @@ use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::counts::Count;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::keys::{compose, under};
 use crate::table::kv::{Direction, KeyRange, Result};
 use crate::table::overlay::{Overlay, decode, encode};
@@ -38,11 +39,11 @@ pub struct Draft {
 }
 
 fn key(user: &UserName, DraftPlace { channel, thread }: &DraftPlace) -> Vec<u8> {
-    compose(b'S', &["draft", user.as_str(), channel.as_str()], Some(thread.unwrap_or_default().0))
+    compose(Family::Draft, &[user.as_str(), channel.as_str()], Some(thread.unwrap_or_default().0))
 }
 
 fn all_of(user: &UserName, after: Option<&DraftPlace>) -> KeyRange {
-    under(&compose(b'S', &["draft", user.as_str()], None), after.map(|place| key(user, place)))
+    under(&compose(Family::Draft, &[user.as_str()], None), after.map(|place| key(user, place)))
 }
 
 pub(crate) fn count(user: &UserName) -> Count {

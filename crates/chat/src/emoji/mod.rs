@@ -12,6 +12,7 @@ use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::counts::Count;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::keys::{compose, under};
 use crate::table::kv::{KeyRange, Result};
 use crate::table::overlay::{Overlay, decode, encode};
@@ -39,15 +40,15 @@ pub struct CustomEmoji {
 }
 
 fn key(name: &Emoji) -> Vec<u8> {
-    compose(b'G', &["emoji", name.as_str()], None)
+    compose(Family::Emoji, &[name.as_str()], None)
 }
 
 fn picture_key(name: &Emoji) -> Vec<u8> {
-    compose(b'G', &["emoji-picture", name.as_str()], None)
+    compose(Family::EmojiPicture, &[name.as_str()], None)
 }
 
 fn all() -> KeyRange {
-    under(&compose(b'G', &["emoji"], None), None)
+    under(&compose(Family::Emoji, &[], None), None)
 }
 
 fn count() -> Count {

@@ -3,6 +3,7 @@
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
+use crate::table::family::Family;
 use crate::table::keys::compose;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
@@ -32,7 +33,7 @@ impl RecoveryGap {
 }
 
 fn key() -> Vec<u8> {
-    compose(b'G', &["recovery"], None)
+    compose(Family::RecoveryGap, &[], None)
 }
 
 /// Runs for the first view after `lockstep recover`. `last` is the last timestamp that the recovered node had.

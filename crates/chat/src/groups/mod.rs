@@ -20,6 +20,7 @@ pub(crate) mod roles;
 use crate::accounts::audit;
 use crate::request::context::Context;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::keys::{self, compose, under};
 use crate::table::kv::{Direction, KeyRange, Result};
 use crate::table::memo::{self, Fact};
@@ -88,12 +89,12 @@ impl GroupOrigin {
 }
 
 fn key(kind: &str, names: &[&UserName]) -> Vec<u8> {
-    let names = ["group", kind].into_iter().chain(names.iter().map(|name| name.as_str()));
-    compose(b'G', &Vec::from_iter(names), None)
+    let names = std::iter::once(kind).chain(names.iter().map(|name| name.as_str()));
+    compose(Family::Group, &Vec::from_iter(names), None)
 }
 
 fn origin_key(source: Source, id: &str) -> Vec<u8> {
-    [&compose(b'G', &["group", "x", source.name()], None)[..], blake3::hash(id.as_bytes()).as_bytes()].concat()
+    [&compose(Family::Group, &["x", source.name()], None)[..], blake3::hash(id.as_bytes()).as_bytes()].concat()
 }
 
 fn released_key(title: &Label) -> Vec<u8> {

@@ -2,6 +2,7 @@
 //!
 //! They exist from cluster version 10 on. A conversation of an earlier import has no [`ImportProgress`].
 
+use crate::table::family::Family;
 use crate::table::keys::{compose, under};
 use crate::table::kv::{KeyRange, Result};
 use crate::table::overlay::Overlay;
@@ -57,64 +58,64 @@ pub const EMPTIED: Timestamp = Timestamp(0);
 
 /// All keys that begin with `I` and these names. With `after`, only the keys that follow it.
 pub(crate) fn range(names: &[&str], after: Option<Vec<u8>>) -> KeyRange {
-    under(&compose(b'I', names, None), after)
+    under(&compose(Family::Import, names, None), after)
 }
 
 pub(crate) fn archive(at: Timestamp) -> Vec<u8> {
-    compose(b'I', &["r"], Some(at.0))
+    compose(Family::Import, &["r"], Some(at.0))
 }
 
 pub(crate) fn person(source: &Label) -> Vec<u8> {
-    compose(b'I', &["p", source.as_str()], None)
+    compose(Family::ImportedPerson, &[source.as_str()], None)
 }
 
 /// Marks an account whose person an import has seen as a guest.
 pub(crate) fn guest(user: &UserName) -> Vec<u8> {
-    compose(b'I', &["g", user.as_str()], None)
+    compose(Family::ImportedGuest, &[user.as_str()], None)
 }
 
 pub(crate) fn progress(channel: &ChannelName) -> Vec<u8> {
-    compose(b'I', &["s", channel.as_str()], None)
+    compose(Family::Import, &["s", channel.as_str()], None)
 }
 
 /// Marks a conversation that has got the purpose and the bookmarks of its source.
 pub(crate) fn described(channel: &ChannelName) -> Vec<u8> {
-    compose(b'I', &["a", channel.as_str()], None)
+    compose(Family::Import, &["a", channel.as_str()], None)
 }
 
 /// Marks a user whom the source lists as a member.
 pub(crate) fn listed(channel: &ChannelName, user: &UserName) -> Vec<u8> {
-    compose(b'I', &["b", channel.as_str(), user.as_str()], None)
+    compose(Family::ImportedMember, &[channel.as_str(), user.as_str()], None)
 }
 
 /// Holds the time of an edit or a deletion that an import wrote into a known message.
 pub(crate) fn changed(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
-    compose(b'I', &["e", channel.as_str()], Some(id.0))
+    compose(Family::Import, &["e", channel.as_str()], Some(id.0))
 }
 
 /// Holds the time of an edit or a deletion that a user made here, before the message moved and got this id.
 pub(crate) fn changed_here(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
-    compose(b'I', &["h", channel.as_str()], Some(id.0))
+    compose(Family::Import, &["h", channel.as_str()], Some(id.0))
 }
 
 /// Holds the files that the source still lists, once it has deleted one. So an older archive brings none back.
 pub(crate) fn remaining_files(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
-    compose(b'I', &["d", channel.as_str()], Some(id.0))
+    compose(Family::Import, &["d", channel.as_str()], Some(id.0))
 }
 
 /// Marks a message that an import has saved for this user.
 pub(crate) fn saved(user: &UserName, id: Timestamp) -> Vec<u8> {
-    compose(b'I', &["v", user.as_str()], Some(id.0))
+    compose(Family::Import, &["v", user.as_str()], Some(id.0))
 }
 
 /// Holds a time at the source. Retention has removed all imported messages from before it.
 pub(crate) fn expired_before(channel: &ChannelName) -> Vec<u8> {
-    compose(b'I', &["x", channel.as_str()], None)
+    compose(Family::Import, &["x", channel.as_str()], None)
 }
 
 /// Holds [`EMPTIED`] for a placeholder that an undo has left, and later the time at which an import filled it again.
 pub(crate) fn undone(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
-    compose(b'I', &["u", channel.as_str()], Some(id.0))
+    compose(Family::Import, &["u", channel.as_str()], Some(id.0))
 }
 
 /// Whether an import may fill the message again. It may not once the message has expired.

@@ -19,6 +19,7 @@
 //! | `t` thread | the thread's `Followers` |
 //! | `u` user, channel, time | a watched thread, under the time of its last activity |
 
+use crate::table::family::Family;
 use crate::table::keys::{compose, ids, name_of, under};
 use crate::table::kv::{Direction, KeyRange, ReadKv, Result};
 use crate::table::overlay::damaged;
@@ -32,7 +33,7 @@ pub(super) struct List(Vec<u8>);
 
 impl List {
     fn of(kind: &str, owner: &str) -> Self {
-        Self(compose(b'N', &[kind, owner], None))
+        Self(compose(Family::Inbox, &[kind, owner], None))
     }
 
     pub(super) fn key(mut self, id: Timestamp) -> Vec<u8> {
@@ -87,7 +88,7 @@ pub(super) fn saved(user: &UserName) -> List {
 }
 
 pub(super) fn watched(user: &UserName, channel: &ChannelName) -> List {
-    List(compose(b'N', &["u", user.as_str(), channel.as_str()], None))
+    List(compose(Family::Inbox, &["u", user.as_str(), channel.as_str()], None))
 }
 
 /// The next conversation in which the user watches a thread.
@@ -97,13 +98,13 @@ pub(super) fn next_watched(
     after: Option<&ChannelName>,
 ) -> Result<Option<ChannelName>> {
     let last = after.map(|last| watched(user, last).key(Timestamp(0)));
-    let rest = under(&compose(b'N', &["u", user.as_str()], None), last);
+    let rest = under(&compose(Family::Inbox, &["u", user.as_str()], None), last);
     let names = |key: &[u8]| key.len().saturating_sub(size_of::<u64>());
     scan::first(kv, &rest, Direction::Forward, |key, _| name_of(&key[..names(key)], 2, ChannelName::new))
 }
 
 pub(super) fn of_group(group: &UserName, channel: &ChannelName) -> List {
-    List(compose(b'N', &["m", group.as_str(), channel.as_str()], None))
+    List(compose(Family::Inbox, &["m", group.as_str(), channel.as_str()], None))
 }
 
 pub(super) fn all_of_group(group: &UserName) -> KeyRange {
@@ -111,11 +112,11 @@ pub(super) fn all_of_group(group: &UserName) -> KeyRange {
 }
 
 pub(super) fn groups_of(id: Timestamp) -> Vec<u8> {
-    compose(b'N', &["n"], Some(id.0))
+    compose(Family::Inbox, &["n"], Some(id.0))
 }
 
 pub(super) fn choice(user: &UserName, channel: &ChannelName) -> Vec<u8> {
-    compose(b'N', &["c", user.as_str(), channel.as_str()], None)
+    compose(Family::Inbox, &["c", user.as_str(), channel.as_str()], None)
 }
 
 pub(super) fn all_choices(user: &UserName) -> KeyRange {
@@ -123,12 +124,12 @@ pub(super) fn all_choices(user: &UserName) -> KeyRange {
 }
 
 pub(super) fn followers(thread: Timestamp) -> Vec<u8> {
-    compose(b'N', &["t"], Some(thread.0))
+    compose(Family::Inbox, &["t"], Some(thread.0))
 }
 
 /// The prefix of the records `b` of a message.
 pub(super) fn links(id: Timestamp) -> Vec<u8> {
-    compose(b'N', &["b"], Some(id.0))
+    compose(Family::Inbox, &["b"], Some(id.0))
 }
 
 /// The records of one kind that end with the name of a user.
@@ -154,9 +155,9 @@ impl Users {
 }
 
 pub(crate) fn participants(thread: Timestamp) -> Users {
-    Users(compose(b'N', &["g"], Some(thread.0)))
+    Users(compose(Family::Inbox, &["g"], Some(thread.0)))
 }
 
 pub(crate) fn listeners(channel: &ChannelName) -> Users {
-    Users(compose(b'N', &["l", channel.as_str()], None))
+    Users(compose(Family::Inbox, &["l", channel.as_str()], None))
 }

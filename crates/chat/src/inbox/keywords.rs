@@ -14,6 +14,7 @@ use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChan
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::keys::{self, compose, under};
 use crate::table::kv::{Direction, Result};
 use crate::table::overlay::{Overlay, encode};
@@ -31,10 +32,10 @@ pub const KEYWORDS_MAX: usize = 50;
 pub const KEYWORD_USERS_MAX: usize = 200;
 /// The most users whom the keywords of one message reach. Each read of that message's item decodes their list.
 const REACHED_MAX: usize = 1_000;
-const CHANGED_AT: &[u8] = b"Skeywords-at\0";
+const CHANGED_AT: &[u8] = Family::KeywordsChangedAt.prefix();
 
 fn key(user: &UserName) -> Vec<u8> {
-    compose(b'S', &["keywords", user.as_str()], None)
+    compose(Family::Keywords, &[user.as_str()], None)
 }
 
 /// Runs after a user has set or removed the attribute.
@@ -161,7 +162,7 @@ impl Read for ReadKeywords {
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
-        let range = under(&compose(b'S', &["keywords"], None), self.after.as_ref().map(key));
+        let range = under(&compose(Family::Keywords, &[], None), self.after.as_ref().map(key));
         let page = (KEYWORD_USERS_MAX, Direction::Forward);
         let users = scan::take(store.kv(), &range, page, |key, _| keys::name_of(key, 1, UserName::new))?;
         let mut all = Vec::new();

@@ -8,6 +8,7 @@ use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChan
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::keys::{compose, under};
 use crate::table::kv::{Direction, Result};
 use crate::table::overlay::{Overlay, decode, encode};
@@ -50,15 +51,15 @@ impl JobName {
     }
 
     fn key(self) -> Vec<u8> {
-        compose(b'S', &["j", self.as_str()], None)
+        compose(Family::Job, &[self.as_str()], None)
     }
 
     fn waiting_prefix(self) -> Vec<u8> {
-        compose(b'S', &["w", self.as_str()], None)
+        compose(Family::WaitingReceiver, &[self.as_str()], None)
     }
 
     fn waiting_key(self, Receiver { user, device }: &Receiver) -> Vec<u8> {
-        compose(b'S', &["w", self.as_str(), user.as_str()], Some(device.map_or(0, |id| id.0.0)))
+        compose(Family::WaitingReceiver, &[self.as_str(), user.as_str()], Some(device.map_or(0, |id| id.0.0)))
     }
 }
 

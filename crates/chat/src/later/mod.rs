@@ -16,6 +16,7 @@ use crate::messages::ops::{Post, PostPart, RichPost, Ticket};
 use crate::request::context::Context;
 use crate::table::counts::Count;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::keys::{compose, under};
 use crate::table::kv::{KeyRange, Result};
 use crate::table::overlay::{Overlay, encode};
@@ -65,11 +66,11 @@ pub struct Scheduled {
 }
 
 fn key(user: &UserName, id: ScheduledId) -> Vec<u8> {
-    compose(b'S', &["later", user.as_str()], Some(id.0.0))
+    compose(Family::Scheduled, &[user.as_str()], Some(id.0.0))
 }
 
 fn all_of(user: &UserName, after: Option<ScheduledId>) -> KeyRange {
-    under(&compose(b'S', &["later", user.as_str()], None), after.map(|id| key(user, id)))
+    under(&compose(Family::Scheduled, &[user.as_str()], None), after.map(|id| key(user, id)))
 }
 
 pub(crate) fn count(user: &UserName) -> Count {

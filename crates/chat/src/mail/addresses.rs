@@ -9,6 +9,7 @@ use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChan
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::keys::{compose, under};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
@@ -20,16 +21,16 @@ use crate::types::refusal::Refusal;
 use serde::{Deserialize, Serialize};
 
 fn key(address: &EmailAddress) -> Vec<u8> {
-    compose(b'S', &["a", &address.as_str().to_ascii_lowercase()], None)
+    compose(Family::Address, &[&address.as_str().to_ascii_lowercase()], None)
 }
 
 /// Marks an address that a removed account had.
 pub(crate) fn removed_key(address: &EmailAddress) -> Vec<u8> {
-    compose(b'S', &["x", &address.as_str().to_ascii_lowercase()], None)
+    compose(Family::FormerAddress, &[&address.as_str().to_ascii_lowercase()], None)
 }
 
 fn invited_key(address: &EmailAddress) -> Vec<u8> {
-    compose(b'S', &["i", &address.as_str().to_ascii_lowercase()], None)
+    compose(Family::InvitedAddress, &[&address.as_str().to_ascii_lowercase()], None)
 }
 
 /// The account that an admin has made for this address, unless it has another one by now. It proves no ownership.
@@ -210,7 +211,7 @@ impl Operation for ChangeEmail {
 
 /// Removes the invitations and the waiting mails of a user, which name addresses. Reads all invitations.
 pub(crate) fn forget(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
-    for (key, invitee) in store.pairs(&under(&compose(b'S', &["i"], None), None))? {
+    for (key, invitee) in store.pairs(&under(&compose(Family::InvitedAddress, &[], None), None))? {
         if invitee == encode(user) {
             store.delete(key);
         }

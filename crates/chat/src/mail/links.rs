@@ -11,6 +11,7 @@ use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChan
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::keys::{compose, under};
 use crate::table::kv::{Direction, Result};
 use crate::table::overlay::{Overlay, decode, encode};
@@ -66,8 +67,8 @@ pub struct LinkMail {
     pub inviter: Option<Label>,
 }
 
-fn key(letter: &str, user: &UserName, kind: LinkKind) -> Vec<u8> {
-    compose(b'S', &[letter, user.as_str()], Some(kind as u64))
+fn key(family: Family, user: &UserName, kind: LinkKind) -> Vec<u8> {
+    compose(family, &[user.as_str()], Some(kind as u64))
 }
 
 /// An unconfirmed address gets a password link only for an account that nobody has used.
@@ -82,7 +83,7 @@ fn address_for(kind: LinkKind, Profile { account, attributes }: Profile) -> Opti
 
 /// When the quota is full again, after one more mail.
 fn full_at(store: &Overlay<'_>, user: &UserName, kind: LinkKind, Nonce { at, .. }: &Nonce) -> Result<Timestamp> {
-    let stored: Timestamp = store.read(&key("q", user, kind))?.unwrap_or_default();
+    let stored: Timestamp = store.read(&key(Family::LinkMailQuota, user, kind))?.unwrap_or_default();
     // A time beyond the whole quota comes from a wrong clock.
     let is_plausible = stored.0.saturating_sub(at.0) <= (QUOTA + 1) * QUOTA_STEP_US;
     Ok(Timestamp(if is_plausible { stored.max(*at) } else { *at }.0.saturating_add(QUOTA_STEP_US)))
@@ -112,8 +113,8 @@ pub(super) fn queue(
         None
     };
     let mail = LinkMail { user: user.clone(), kind, address: address.clone(), nonce: *nonce, inviter };
-    store.put(key("l", user, kind), encode(&mail));
-    store.put(key("q", user, kind), encode(&full_at(store, user, kind, nonce)?));
+    store.put(key(Family::LinkMail, user, kind), encode(&mail));
+    store.put(key(Family::LinkMailQuota, user, kind), encode(&full_at(store, user, kind, nonce)?));
     Ok(())
 }
 
@@ -127,17 +128,17 @@ pub(super) fn queue_warning(
     let nonce = Nonce { random: u128::from(context.at.0).to_be_bytes(), at: context.wall };
     let inviter = if *context.user == UserName::operator() { None } else { Label::new(context.user.as_str()).ok() };
     let mail = LinkMail { user: user.clone(), kind, address: address.clone(), nonce, inviter };
-    context.store.put(key("l", user, kind), encode(&mail));
+    context.store.put(key(Family::LinkMail, user, kind), encode(&mail));
 }
 
 pub(super) fn forget(store: &mut Overlay<'_>, user: &UserName) {
     for kind in [LinkKind::Invitation, LinkKind::Confirmation, LinkKind::Reset, LinkKind::Made, LinkKind::Used] {
-        store.delete(key("l", user, kind));
+        store.delete(key(Family::LinkMail, user, kind));
     }
 }
 
 fn reset_key(user: &UserName) -> Vec<u8> {
-    compose(b'S', &["r", user.as_str()], None)
+    compose(Family::RequestedLink, &[user.as_str()], None)
 }
 
 /// Whether a link comes from `RequestReset`, and not from an admin.
@@ -280,7 +281,7 @@ impl Operation for FinishLinkMail {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        let key = key("l", &self.mail.user, self.mail.kind);
+        let key = key(Family::LinkMail, &self.mail.user, self.mail.kind);
         if context.store.read::<LinkMail>(&key)?.as_ref() == Some(&self.mail) {
             context.store.delete(key);
         }
@@ -304,7 +305,10 @@ impl Read for ReadLinkMails {
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
-        let range = under(&compose(b'S', &["l"], None), self.after.as_ref().map(|(user, kind)| key("l", user, *kind)));
+        let range = under(
+            &compose(Family::LinkMail, &[], None),
+            self.after.as_ref().map(|(user, kind)| key(Family::LinkMail, user, *kind)),
+        );
         let page = (PAGE_MAX as usize, Direction::Forward);
         let mut all = Vec::new();
         for mail in scan::take(store.kv(), &range, page, |key, value| decode::<LinkMail>(key, value))? {

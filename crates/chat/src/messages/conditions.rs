@@ -4,6 +4,7 @@
 
 use crate::inbox::arrivals;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::keys::{self, compose};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
@@ -47,7 +48,7 @@ pub struct Once {
 
 impl Once {
     fn key(&self, user: &UserName) -> Vec<u8> {
-        compose(b'S', &["once", user.as_str()], Some((self.digest[0] % BUCKETS).into()))
+        compose(Family::RecentWrites, &[user.as_str()], Some((self.digest[0] % BUCKETS).into()))
     }
 
     /// The writes of the last minute in this one's bucket, each with its id.

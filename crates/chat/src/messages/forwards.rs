@@ -3,6 +3,7 @@
 use crate::request::context::Context;
 use crate::request::read::Reader;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::keys::compose;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, damaged, decode, encode};
@@ -29,7 +30,7 @@ impl TextHash {
 }
 
 pub(super) fn key(id: Timestamp) -> Vec<u8> {
-    compose(b'G', &["forward"], Some(id.0))
+    compose(Family::Forward, &[], Some(id.0))
 }
 
 /// The id of the message whose copy of a text of `author` this pair of the store holds.

@@ -13,6 +13,7 @@ use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChan
 use crate::request::right::Right;
 use crate::table::counts::Count;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::table::{blocks, keys, notes};
@@ -38,7 +39,7 @@ fn count_of(author: &UserName) -> Count {
 
 /// The record names the author for whom a timer counts. A timer outlasts a message that is deleted or removed.
 fn author_key(id: Timestamp) -> Vec<u8> {
-    keys::compose(b'S', &["stream"], Some(id.0))
+    keys::compose(Family::Stream, &[], Some(id.0))
 }
 
 /// A message from before cluster version 12 was not counted.

@@ -4,6 +4,7 @@
 
 use crate::on_call::{self, AlertTask, AlertTimer, DeviceAddress, OnCallTeam, ROTATION_PEOPLE_MAX, Rotation, pagers};
 use crate::request::context::Context;
+use crate::table::family::Family;
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
@@ -102,7 +103,7 @@ pub(crate) fn erase(context: &mut Context<'_, '_, '_>, user: &UserName) -> Resul
     }
 
     let name = encode(user);
-    for index in [pagers::TOPIC, pagers::CALENDAR] {
+    for index in [Family::PagerTopic, Family::PagerCalendar] {
         for (key, owner) in context.store.pairs(&on_call::range(index))? {
             if owner == name {
                 context.store.delete(key);

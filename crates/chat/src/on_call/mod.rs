@@ -42,26 +42,27 @@ pub(crate) use teams::*;
 pub use timeouts::set_default_timeouts;
 pub use timers::*;
 
+use crate::table::family::Family;
 use crate::table::keys::{compose, under};
 use crate::table::kv::KeyRange;
 use crate::types::packed::Packed;
 use crate::types::time::Timestamp;
 
-fn key(word: &str) -> Vec<u8> {
-    compose(b'S', &["on-call", word], None)
+fn key(family: Family) -> Vec<u8> {
+    compose(family, &[], None)
 }
 
-pub(crate) fn id_key(word: &str, id: impl Into<Timestamp>) -> Vec<u8> {
-    compose(b'S', &["on-call", word], Some(id.into().0))
+pub(crate) fn id_key(family: Family, id: impl Into<Timestamp>) -> Vec<u8> {
+    compose(family, &[], Some(id.into().0))
 }
 
 /// The hash keeps the secret out of errors that quote a key, and out of the timing of a lookup.
-fn secret_key(word: &str, secret: &Packed) -> Vec<u8> {
-    [&key(word)[..], blake3::hash(&secret.0).as_bytes()].concat()
+fn secret_key(family: Family, secret: &Packed) -> Vec<u8> {
+    [&key(family)[..], blake3::hash(&secret.0).as_bytes()].concat()
 }
 
-fn range(word: &str) -> KeyRange {
-    under(&key(word), None)
+fn range(family: Family) -> KeyRange {
+    under(&key(family), None)
 }
 
 #[cfg(test)]

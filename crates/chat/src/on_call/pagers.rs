@@ -4,6 +4,7 @@
 
 use crate::on_call::{Pager, secret_key};
 use crate::request::context::Context;
+use crate::table::family::Family;
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
@@ -11,9 +12,6 @@ use crate::types::events::PersonalList;
 use crate::types::names::UserName;
 use crate::types::packed::Packed;
 use std::collections::BTreeSet;
-
-pub(super) const TOPIC: &str = "topic";
-pub(super) const CALENDAR: &str = "calendar";
 
 pub(crate) fn pager(store: &Overlay<'_>, user: &UserName) -> Result<Pager> {
     Ok(store.read(&keys::pager(user))?.unwrap_or_default())
@@ -48,12 +46,12 @@ pub(super) fn replace_pager(context: &mut Context<'_, '_, '_>, user: &UserName, 
 
 fn index_keys(pager: &Pager) -> BTreeSet<Vec<u8>> {
     let topics = pager.devices.iter().filter_map(|device| device.address.own_topic());
-    let calendar = pager.calendar.as_ref().map(|code| secret_key(CALENDAR, code));
-    topics.map(|topic| secret_key(TOPIC, topic)).chain(calendar).collect()
+    let calendar = pager.calendar.as_ref().map(|code| secret_key(Family::PagerCalendar, code));
+    topics.map(|topic| secret_key(Family::PagerTopic, topic)).chain(calendar).collect()
 }
 
-/// `index` is `TOPIC` or `CALENDAR`.
-pub(super) fn owner_of(store: &Overlay<'_>, index: &str, secret: &Packed) -> Result<Option<UserName>> {
+/// `index` is `Family::PagerTopic` or `Family::PagerCalendar`.
+pub(super) fn owner_of(store: &Overlay<'_>, index: Family, secret: &Packed) -> Result<Option<UserName>> {
     let key = secret_key(index, secret);
     let Some(user) = store.read::<UserName>(&key)? else { return Ok(None) };
     Ok(index_keys(&pager(store, &user)?).contains(&key).then_some(user))

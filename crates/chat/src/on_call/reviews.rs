@@ -4,6 +4,7 @@
 
 use crate::on_call::{AlertTask, id_key};
 use crate::request::context::Context;
+use crate::table::family::Family;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::ids::{AlertId, TeamId};
@@ -28,13 +29,13 @@ tagged! {
 }
 
 pub(crate) fn review(store: &Overlay<'_>, team: TeamId) -> Result<Option<Review>> {
-    store.read(&id_key("review", team))
+    store.read(&id_key(Family::Review, team))
 }
 
 /// Also moves its timer.
 pub(crate) fn put_review(store: &mut Overlay<'_>, team: TeamId, review: Review, due_at: Option<Timestamp>) {
     AlertTask::Review { team }.reschedule(store, review.due_at, due_at);
-    store.put(id_key("review", team), encode(&Review { due_at, ..review }));
+    store.put(id_key(Family::Review, team), encode(&Review { due_at, ..review }));
 }
 
 /// Begins a review at once.
@@ -61,7 +62,7 @@ pub(crate) fn ensure_review(context: &mut Context<'_, '_, '_>, team: TeamId, hol
 pub(super) fn remove_review(store: &mut Overlay<'_>, team: TeamId) -> Result<()> {
     if let Some(review) = review(store, team)? {
         AlertTask::Review { team }.reschedule(store, review.due_at, None);
-        store.delete(id_key("review", team));
+        store.delete(id_key(Family::Review, team));
     }
     Ok(())
 }

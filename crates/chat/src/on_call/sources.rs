@@ -1,6 +1,7 @@
 //! Stores the sources of alerts, with the index of their secrets and the deadlines of heartbeats.
 
 use crate::on_call::{AlertSource, AlertTask, AlertTimer, id_key, range, secret_key};
+use crate::table::family::Family;
 use crate::table::keys::under;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
@@ -9,27 +10,27 @@ use crate::types::packed::Packed;
 use crate::types::time::Timestamp;
 
 pub(crate) fn source(store: &Overlay<'_>, id: SourceId) -> Result<Option<AlertSource>> {
-    store.read(&id_key("source", id))
+    store.read(&id_key(Family::Source, id))
 }
 
 pub(super) fn source_by_secret(store: &Overlay<'_>, secret: &Packed) -> Result<Option<AlertSource>> {
-    let Some(id) = store.read::<SourceId>(&secret_key("secret", secret))? else { return Ok(None) };
+    let Some(id) = store.read::<SourceId>(&secret_key(Family::SourceSecret, secret))? else { return Ok(None) };
     source(store, id)
 }
 
 /// The oldest first.
 pub(crate) fn all_sources(store: &Overlay<'_>) -> Result<Vec<AlertSource>> {
-    store.records(&range("source"))
+    store.records(&range(Family::Source))
 }
 
 fn listed_key(source: &AlertSource) -> Vec<u8> {
-    [&id_key("sources", source.team)[..], &source.id.0.0.to_be_bytes()].concat()
+    [&id_key(Family::SourceOfTeam, source.team)[..], &source.id.0.0.to_be_bytes()].concat()
 }
 
 /// The oldest first. A due step waits for this, so it reads nothing of other teams.
 pub(super) fn sources_of(store: &Overlay<'_>, team: TeamId) -> Result<Vec<AlertSource>> {
     let mut sources = Vec::new();
-    for id in store.records::<SourceId>(&under(&id_key("sources", team), None))? {
+    for id in store.records::<SourceId>(&under(&id_key(Family::SourceOfTeam, team), None))? {
         sources.extend(source(store, id)?);
     }
     Ok(sources)
@@ -41,13 +42,13 @@ pub(super) fn insert_source(store: &mut Overlay<'_>, source: &AlertSource) {
 }
 
 pub(crate) fn put_source(store: &mut Overlay<'_>, source: &AlertSource) {
-    store.put(id_key("source", source.id), encode(source));
+    store.put(id_key(Family::Source, source.id), encode(source));
 }
 
 /// Ends the former secret. The caller stores the source.
 pub(super) fn set_secret(store: &mut Overlay<'_>, source: &mut AlertSource, secret: &Packed) -> Result<()> {
-    store.delete_if_present(secret_key("secret", &source.secret))?;
-    store.put(secret_key("secret", secret), encode(&source.id));
+    store.delete_if_present(secret_key(Family::SourceSecret, &source.secret))?;
+    store.put(secret_key(Family::SourceSecret, secret), encode(&source.id));
     source.secret = secret.clone();
     Ok(())
 }
@@ -59,8 +60,8 @@ pub(crate) fn set_deadline(store: &mut Overlay<'_>, source: &mut AlertSource, du
 }
 
 /// Returns whether there was such a record.
-fn delete_all(store: &mut Overlay<'_>, word: &str, source: SourceId) -> Result<bool> {
-    let records = store.pairs(&under(&id_key(word, source), None))?;
+fn delete_all(store: &mut Overlay<'_>, family: Family, source: SourceId) -> Result<bool> {
+    let records = store.pairs(&under(&id_key(family, source), None))?;
     let is_found = !records.is_empty();
     for key in records.into_keys() {
         store.delete(key);
@@ -70,8 +71,8 @@ fn delete_all(store: &mut Overlay<'_>, word: &str, source: SourceId) -> Result<b
 
 /// Removes the firings that wait, with their timers.
 pub(crate) fn drop_held(store: &mut Overlay<'_>, id: SourceId) -> Result<()> {
-    if delete_all(store, "held", id)? {
-        for timer in store.records::<AlertTimer>(&range("timer"))? {
+    if delete_all(store, Family::HeldFiring, id)? {
+        for timer in store.records::<AlertTimer>(&range(Family::AlertTimer))? {
             if matches!(timer.task, AlertTask::Release { source, .. } if source == id) {
                 timer.cancel(store);
             }
@@ -86,11 +87,11 @@ pub(super) fn remove_source(store: &mut Overlay<'_>, mut source: AlertSource) ->
     AlertTimer::at_once(AlertTask::Rearm { source: source.id }).cancel(store);
 
     drop_held(store, source.id)?;
-    for word in ["ended", "over"] {
-        delete_all(store, word, source.id)?;
+    for family in [Family::EndedInstance, Family::EndedMember] {
+        delete_all(store, family, source.id)?;
     }
-    store.delete(secret_key("secret", &source.secret));
+    store.delete(secret_key(Family::SourceSecret, &source.secret));
     store.delete(listed_key(&source));
-    store.delete(id_key("source", source.id));
+    store.delete(id_key(Family::Source, source.id));
     Ok(())
 }

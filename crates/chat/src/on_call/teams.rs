@@ -6,6 +6,7 @@ use crate::groups::{self, Group};
 use crate::on_call::{OnCallSettings, OnCallTeam, id_key, key, range};
 use crate::request::reach::{self, Reader};
 use crate::request::right::Right;
+use crate::table::family::Family;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::ids::TeamId;
@@ -17,25 +18,25 @@ use std::collections::BTreeSet;
 const MEMBERS_MAX: usize = 1_000;
 
 pub(crate) fn team(store: &Overlay<'_>, id: TeamId) -> Result<Option<OnCallTeam>> {
-    store.read(&id_key("team", id))
+    store.read(&id_key(Family::OnCallTeam, id))
 }
 
 /// The oldest first.
 pub(crate) fn all_teams(store: &Overlay<'_>) -> Result<Vec<OnCallTeam>> {
-    store.records(&range("team"))
+    store.records(&range(Family::OnCallTeam))
 }
 
 pub(crate) fn put_team(store: &mut Overlay<'_>, team: &OnCallTeam) {
-    store.put(id_key("team", team.id), encode(team));
+    store.put(id_key(Family::OnCallTeam, team.id), encode(team));
 }
 
 pub(crate) fn settings(store: &Overlay<'_>) -> Result<OnCallSettings> {
-    Ok(store.read(&key("settings"))?.unwrap_or_default())
+    Ok(store.read(&key(Family::OnCallSettings))?.unwrap_or_default())
 }
 
 /// A cluster that never had a team needs no scan for this.
 pub(crate) fn has_teams(store: &Overlay<'_>) -> Result<bool> {
-    Ok(store.has(&key("key"))? && !store.first_pairs(&range("team"), 1)?.is_empty())
+    Ok(store.has(&key(Family::RingKey))? && !store.first_pairs(&range(Family::OnCallTeam), 1)?.is_empty())
 }
 
 pub(crate) fn uses_channel(store: &Overlay<'_>, channel: &ChannelName) -> Result<bool> {
@@ -44,7 +45,7 @@ pub(crate) fn uses_channel(store: &Overlay<'_>, channel: &ChannelName) -> Result
 
 /// `None` after the group's removal. A later group of that name must not inherit the team's rings and secrets.
 pub(super) fn group_of(store: &Overlay<'_>, team: &OnCallTeam) -> Result<Option<Group>> {
-    let created_at: Option<Timestamp> = store.read(&id_key("group", team.id))?;
+    let created_at: Option<Timestamp> = store.read(&id_key(Family::OnCallGroup, team.id))?;
     let group = groups::find(store, &team.group)?;
     Ok(group.filter(|group| group.key == team.group && Some(group.created_at) == created_at))
 }

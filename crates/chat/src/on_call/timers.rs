@@ -1,6 +1,7 @@
 //! The timers of on-call. They work as those of the folder `timers`, but never wait behind reminders.
 
 use crate::on_call::{id_key, key};
+use crate::table::family::Family;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::timers::{Queued, Timer};
@@ -102,7 +103,7 @@ impl AlertTask {
 
 impl Queued for AlertTask {
     fn key_at(&self, due_at: Timestamp) -> Vec<u8> {
-        [id_key("timer", due_at), encode(self)].concat()
+        [id_key(Family::AlertTimer, due_at), encode(self)].concat()
     }
 }
 
@@ -116,13 +117,13 @@ impl AlertTimer {
 
 /// The time of the next monthly test. `None` while it is off.
 pub(crate) fn monthly(store: &Overlay<'_>) -> Result<Option<Timestamp>> {
-    store.read(&key("monthly"))
+    store.read(&key(Family::MonthlyTest))
 }
 
 pub(crate) fn set_monthly(store: &mut Overlay<'_>, due_at: Option<Timestamp>) -> Result<()> {
     let former = monthly(store)?;
     AlertTask::MonthlyTest.reschedule(store, former, due_at);
-    store.set(key("monthly"), due_at.as_ref().map(encode));
+    store.set(key(Family::MonthlyTest), due_at.as_ref().map(encode));
     Ok(())
 }
 

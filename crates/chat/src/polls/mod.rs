@@ -10,6 +10,7 @@ use crate::accounts;
 use crate::request::context::Context;
 use crate::request::operation::MessageToChange;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::kv::{KeyRange, Result};
 use crate::table::overlay::{Overlay, damaged};
 use crate::table::{blocks, keys, notes};
@@ -23,12 +24,12 @@ use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 
 fn key((channel, id): MessageKey<'_>, user: &UserName) -> Vec<u8> {
-    keys::compose(b'G', &["vote", channel.as_str(), &id.0.to_string(), user.as_str()], None)
+    keys::compose(Family::Vote, &[channel.as_str(), &id.0.to_string(), user.as_str()], None)
 }
 
 /// The votes of a poll after this user's, by name.
 fn votes((channel, id): MessageKey<'_>, after: Option<&UserName>) -> KeyRange {
-    let prefix = keys::compose(b'G', &["vote", channel.as_str(), &id.0.to_string()], None);
+    let prefix = keys::compose(Family::Vote, &[channel.as_str(), &id.0.to_string()], None);
     keys::under(&prefix, after.map(|user| key((channel, id), user)))
 }
 
@@ -115,7 +116,7 @@ pub(crate) fn remove(store: &mut Overlay<'_>, message: MessageKey<'_>, all: &[No
 
 /// The message of the poll, if this is the key of a vote of this user.
 pub(crate) fn trace_in(key: &[u8], user: &UserName) -> Result<Option<(ChannelName, Timestamp)>> {
-    let Some(names) = key.strip_prefix(b"Gvote\0") else { return Ok(None) };
+    let Some(names) = key.strip_prefix(Family::Vote.prefix()) else { return Ok(None) };
     if voter_of(key)? != *user {
         return Ok(None);
     }

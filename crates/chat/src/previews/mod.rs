@@ -11,6 +11,7 @@ use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChan
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::keys::compose;
 use crate::table::overlay::{Overlay, encode};
 use crate::table::{blocks, notes};
@@ -23,7 +24,7 @@ use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 fn picture_key(id: Timestamp) -> Vec<u8> {
-    compose(b'G', &["preview"], Some(id.0))
+    compose(Family::Preview, &[], Some(id.0))
 }
 
 /// Whether a message with these notes may still get a preview. The links of an alert lead to internal systems.

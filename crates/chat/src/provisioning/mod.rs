@@ -22,6 +22,7 @@ use crate::accounts::{self, audit};
 use crate::groups::roles;
 use crate::request::context::Context;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::keys::{self, compose};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
@@ -56,7 +57,7 @@ pub struct Listing {
 }
 
 fn index_key(kind: &str, source: Source, text: &str) -> Vec<u8> {
-    [&compose(b'G', &["listed", kind, source.name()], None)[..], blake3::hash(text.as_bytes()).as_bytes()].concat()
+    [&compose(Family::Listing, &[kind, source.name()], None)[..], blake3::hash(text.as_bytes()).as_bytes()].concat()
 }
 
 fn id_key(source: Source, id: &str) -> Vec<u8> {

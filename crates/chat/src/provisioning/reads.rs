@@ -4,6 +4,7 @@ use super::{Listing, find, id_key, login_key, sharers_prefix};
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
+use crate::table::family::Family;
 use crate::table::keys::{self, compose, under};
 use crate::table::kv::{Direction, Result};
 use crate::table::overlay::{Overlay, decode};
@@ -48,7 +49,7 @@ impl Read for ReadListings {
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
         let user = match self {
             Self::After(after) => {
-                let range = under(&compose(b'G', &["listed", "p"], None), after.as_ref().map(keys::listing));
+                let range = under(&compose(Family::Listing, &["p"], None), after.as_ref().map(keys::listing));
                 return Ok(scan::page(store.kv(), &range, (PAGE_MAX, Direction::Forward), |key, value| {
                     decode(key, value)
                 })?

@@ -15,6 +15,7 @@ use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::sign_in;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::keys::{self, compose, under};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
@@ -51,7 +52,7 @@ struct Record {
 }
 
 fn key(user: &UserName) -> Vec<u8> {
-    compose(b'G', &["withheld", user.as_str()], None)
+    compose(Family::Withheld, &[user.as_str()], None)
 }
 
 fn copy(store: &Overlay<'_>, keys: impl IntoIterator<Item = Vec<u8>>) -> Result<Pairs> {
@@ -226,7 +227,7 @@ impl Read for ReadWithheld {
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
         let mut all = Vec::new();
-        for record in store.records::<Record>(&under(&compose(b'G', &["withheld"], None), None))? {
+        for record in store.records::<Record>(&under(&compose(Family::Withheld, &[], None), None))? {
             all.push(WithheldAccess {
                 is_active: accounts::find_active(store, &record.user)?.is_some(),
                 is_admin: record.is_admin,

@@ -9,6 +9,7 @@ use crate::request::context::Context;
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
+use crate::table::family::Family;
 use crate::table::keys::{compose, name_of, under};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, decode};
@@ -75,7 +76,7 @@ impl Read for ReadAllDevices {
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<OwnedDevice>, Failure> {
-        let range = under(&compose(b'S', &["d"], None), self.after.as_ref().map(key));
+        let range = under(&compose(Family::PushDevices, &[], None), self.after.as_ref().map(key));
         let mut all = Vec::new();
         for (key, value) in store.first_pairs(&range, USERS_MAX)? {
             let user = name_of(&key, 1, UserName::new)?;

@@ -14,6 +14,7 @@ use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChan
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
+use crate::table::family::Family;
 use crate::table::keys::{self, compose};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
@@ -24,7 +25,7 @@ use serde::{Deserialize, Serialize};
 
 /// A further device replaces the oldest one.
 pub const DEVICES_MAX: usize = 20;
-const KEY: &[u8] = b"Sk";
+const KEY: &[u8] = Family::PushKey.prefix();
 
 /// A browser's push subscription.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -46,7 +47,7 @@ pub struct Device {
 }
 
 fn key(user: &UserName) -> Vec<u8> {
-    compose(b'S', &["d", user.as_str()], None)
+    compose(Family::PushDevices, &[user.as_str()], None)
 }
 
 fn stored(store: &Overlay<'_>, user: &UserName) -> Result<Vec<Device>> {

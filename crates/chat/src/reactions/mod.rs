@@ -5,6 +5,7 @@
 
 pub mod ops;
 
+use crate::table::family::Family;
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
@@ -28,7 +29,7 @@ pub const NAMES_BYTES_MAX: usize = NAMES_MAX * (EMOJI_BYTES_MAX + NAME_OVERHEAD_
 type Stored = Vec<(Emoji, UserBitmap)>;
 
 pub(crate) fn user_list(message: MessageKey<'_>) -> UserList<'_> {
-    UserList { letter: b'W', message }
+    UserList { family: Family::ReactionUsers, message }
 }
 
 fn stored(store: &Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<Stored> {

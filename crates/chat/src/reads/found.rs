@@ -55,6 +55,7 @@ use crate::provisioning::Listing;
 use crate::provisioning::withheld::WithheldAccess;
 use crate::push::{Device, OwnedDevice, PushKey};
 use crate::request::read::{Annotated, Reader, Selection};
+use crate::restoring::record::{AccessDigest, AccessPage};
 use crate::search::ranked::{Hits, Ranked, Resume};
 use crate::sidebar::Sidebar;
 use crate::sign_in::{Concealed, SignInState};
@@ -244,6 +245,8 @@ found! {
     LooseTokens(LooseTokens) as plain,
     OwnedDevices(Vec<OwnedDevice>) as plain,
     Namesakes(Namesakes) as plain,
+    AccessDigest(Option<AccessDigest>) as plain,
+    AccessPage(AccessPage) as plain,
 }
 
 impl Found {

@@ -60,6 +60,7 @@ pub use crate::provisioning::reads::*;
 pub use crate::provisioning::withheld::{ReadWithheld, WithheldAccess};
 pub use crate::push::{ReadAllDevices, ReadDevices, ReadPushKey};
 pub use crate::request::read::{Annotated, Cost};
+pub use crate::restoring::record::{AccessDigest, AccessPage, ReadAccessDigest, ReadAccessPage};
 pub use crate::retention::reads::*;
 pub use crate::search::ranked::{Hits, Resume};
 pub use crate::search::reads::*;
@@ -341,6 +342,8 @@ reads! {
     AllDevices(ReadAllDevices) unsimulated,
     Namesakes(ReadNamesakes) since 14 unsimulated,
     LacksAccounts(ReadLacksAccounts) since 14 unsimulated,
+    AccessDigest(ReadAccessDigest) since 14 unsimulated,
+    AccessPage(ReadAccessPage) since 14 unsimulated,
 }
 
 impl Query {

@@ -23,6 +23,7 @@ use crate::request::operation::Done;
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::keys::{self, compose};
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
@@ -48,7 +49,7 @@ impl<T> fmt::Debug for Concealed<T> {
 }
 
 fn key(kind: &str, name: &str) -> Vec<u8> {
-    compose(b'G', &["sign-in", kind, name], None)
+    compose(Family::SignIn, &[kind, name], None)
 }
 
 fn ensure(is_fine: bool, refusal: SignInRefusal) -> Result<(), Failure> {

@@ -6,6 +6,7 @@
 pub mod ops;
 pub mod reads;
 
+use crate::table::family::Family;
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
@@ -22,7 +23,7 @@ pub(crate) fn current(store: &Overlay<'_>, channel: &ChannelName, id: Timestamp)
 
 /// Everybody who ever starred a message.
 pub(crate) fn user_list(message: MessageKey<'_>) -> UserList<'_> {
-    UserList { letter: b'w', message }
+    UserList { family: Family::StarUsers, message }
 }
 
 fn names_of(users: &[UserName], bitmap: &UserBitmap) -> Vec<UserName> {

@@ -1,6 +1,7 @@
 //! Tests of stars, and of their limits on pages.
 
 use crate::table::failure::Failure;
+use crate::table::family::Family;
 use crate::table::keys;
 use crate::table::kv::{Table, TableError, WriteBatch};
 use crate::table::overlay::encode;
@@ -20,7 +21,7 @@ fn starred_by(cluster: &mut Cluster, id: u64, users: &[UserName]) {
     batch.put(Table::Store, keys::stars(&channel, id), encode(&places));
     users.iter().for_each(|user| batch.put(Table::Store, keys::user_star(&channel, user, id), Vec::new()));
     for (part, users) in (0..).zip(users.chunks(25)) {
-        batch.put(Table::Store, keys::user_list(b'w', &channel, id, part), encode(&users));
+        batch.put(Table::Store, keys::user_list(Family::StarUsers, &channel, id, part), encode(&users));
     }
     cluster.disk.write(batch);
 }
@@ -79,7 +80,7 @@ fn s1_a_star_whose_name_is_gone_is_damage() {
     cluster.run(10, vec![posting("ada", "general", "hi")]);
     cluster.run(20, vec![starring("ada", 10, true)]);
     let mut batch = WriteBatch::default();
-    batch.delete(Table::Store, keys::user_list(b'w', &channel("general"), Timestamp(10), 0));
+    batch.delete(Table::Store, keys::user_list(Family::StarUsers, &channel("general"), Timestamp(10), 0));
     cluster.disk.write(batch);
     let found = crate::reads::query(&cluster.disk, &Query::Message(ReadMessage { id: Timestamp(10) }));
     assert!(matches!(found, Err(Failure::Table(TableError::Damaged { .. }))), "{found:?}");

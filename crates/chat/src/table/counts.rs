@@ -1,6 +1,7 @@
 //! The lengths of lists that have a limit. A scan would read all their texts for each new item.
 
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::keys::compose;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
@@ -10,7 +11,7 @@ pub(crate) struct Count(Vec<u8>);
 
 impl Count {
     pub(crate) fn of(list: &str, owner: &str) -> Self {
-        Self(compose(b'S', &["count", list, owner], None))
+        Self(compose(Family::Count, &[list, owner], None))
     }
 
     pub(crate) fn get(&self, store: &Overlay<'_>) -> Result<u32> {

@@ -2,7 +2,7 @@
 //!
 //! A key consists of one letter for the kind, zero-terminated names, and timestamps as eight big-endian bytes. No name
 //! contains a zero byte. Keys that are scanned newest first store the timestamp with inverted bits, because engines
-//! scan forward faster than backward.
+//! scan forward faster than backward. The letter and the first fixed words of a key name its family (`family.rs`).
 //!
 //! - A *block* holds messages of one log entry in one channel.
 //! - A *segment* holds all blocks of one range of ids (`blocks.rs`).
@@ -123,6 +123,7 @@
 //! The letters `a`, `b`, `e`, `f`, `g`, `k`, `n`, `t`, `v` and `x` belong to the crate `protocol`. A letter never
 //! changes its meaning.
 
+use crate::table::family::Family;
 use crate::table::kv::{Direction, KeyRange, Result};
 use crate::table::overlay::damaged;
 use crate::types::caller::TokenHash;
@@ -138,10 +139,15 @@ fn newest_first(id: Timestamp) -> u64 {
     !id.0
 }
 
-pub fn compose(kind: u8, names: &[&str], last: Option<u64>) -> Vec<u8> {
-    let length = 1 + names.iter().map(|name| name.len() + 1).sum::<usize>() + ID_BYTES;
+pub fn compose(family: Family, names: &[&str], last: Option<u64>) -> Vec<u8> {
+    with_prefix(family.prefix(), names, last)
+}
+
+/// For the keys of the crate `protocol`, which belong to no family.
+pub fn with_prefix(prefix: &[u8], names: &[&str], last: Option<u64>) -> Vec<u8> {
+    let length = prefix.len() + names.iter().map(|name| name.len() + 1).sum::<usize>() + ID_BYTES;
     let mut key = Vec::with_capacity(length);
-    key.push(kind);
+    key.extend_from_slice(prefix);
     for name in names {
         key.extend_from_slice(name.as_bytes());
         key.push(0);
@@ -152,8 +158,8 @@ pub fn compose(kind: u8, names: &[&str], last: Option<u64>) -> Vec<u8> {
     key
 }
 
-fn message_key(kind: u8, channel: &ChannelName, id: Timestamp) -> Vec<u8> {
-    compose(kind, &[channel.as_str()], Some(newest_first(id)))
+fn message_key(family: Family, channel: &ChannelName, id: Timestamp) -> Vec<u8> {
+    compose(family, &[channel.as_str()], Some(newest_first(id)))
 }
 
 pub(crate) fn inclusive(first: Vec<u8>, last: &[u8]) -> KeyRange {
@@ -176,19 +182,19 @@ pub fn number_of(key: &[u8]) -> Result<u64> {
 }
 
 pub(crate) fn channel(name: &ChannelName) -> Vec<u8> {
-    compose(if name.is_private() { b'd' } else { b'c' }, &[name.as_str()], None)
+    compose(if name.is_private() { Family::PrivateChannel } else { Family::PublicChannel }, &[name.as_str()], None)
 }
 
 pub(crate) fn details(name: &ChannelName) -> Vec<u8> {
-    compose(b'd', &[if name.is_private() { "-" } else { "+" }, name.as_str()], None)
+    compose(if name.is_private() { Family::PrivateDetails } else { Family::PublicDetails }, &[name.as_str()], None)
 }
 
 pub(crate) fn bookmarks(name: &ChannelName) -> Vec<u8> {
-    compose(b'G', &["bookmarks", name.as_str()], None)
+    compose(Family::Bookmarks, &[name.as_str()], None)
 }
 
 pub(crate) fn channel_attributes(name: &ChannelName) -> Vec<u8> {
-    compose(b'C', &[if name.is_private() { "-" } else { "+" }, name.as_str()], None)
+    compose(Family::ChannelAttributes, &[if name.is_private() { "-" } else { "+" }, name.as_str()], None)
 }
 
 /// Covers both public and private conversations.
@@ -197,12 +203,12 @@ pub(crate) fn all_details() -> KeyRange {
 }
 
 pub(crate) fn member(channel: &ChannelName, user: &UserName) -> Vec<u8> {
-    compose(b'r', &["m", channel.as_str(), user.as_str()], None)
+    compose(Family::Member, &[channel.as_str(), user.as_str()], None)
 }
 
 /// The members of a channel after this one, by name.
 pub(crate) fn members(channel: &ChannelName, after: Option<&UserName>) -> KeyRange {
-    under(&compose(b'r', &["m", channel.as_str()], None), after.map(|user| member(channel, user)))
+    under(&compose(Family::Member, &[channel.as_str()], None), after.map(|user| member(channel, user)))
 }
 
 /// The user in the key of [`member`].
@@ -211,26 +217,26 @@ pub(crate) fn member_of(key: &[u8]) -> Result<UserName> {
 }
 
 pub(crate) fn joined(user: &UserName, channel: &ChannelName) -> Vec<u8> {
-    compose(b'r', &["j", user.as_str(), channel.as_str()], None)
+    compose(Family::Joined, &[user.as_str(), channel.as_str()], None)
 }
 
 /// All channels that a user is a member of.
 pub(crate) fn all_joined(user: &UserName) -> KeyRange {
-    under(&compose(b'r', &["j", user.as_str()], None), None)
+    under(&compose(Family::Joined, &[user.as_str()], None), None)
 }
 
 /// Those whose keys begin with these letters: `D` for direct conversations, and `G` for private channels.
 pub(crate) fn joined_by_letter(user: &UserName, letters: std::ops::RangeInclusive<u8>) -> KeyRange {
-    let with = |letter: u8| [compose(b'r', &["j", user.as_str()], None), vec![letter]].concat();
+    let with = |letter: u8| [compose(Family::Joined, &[user.as_str()], None), vec![letter]].concat();
     KeyRange { from: with(*letters.start()), to: Some(with(letters.end() + 1)) }
 }
 
 pub(crate) fn membership_counts(user: &UserName) -> Vec<u8> {
-    compose(b'Z', &[user.as_str()], None)
+    compose(Family::MembershipCounts, &[user.as_str()], None)
 }
 
 pub(crate) fn groups_begun(user: &UserName, by: &UserName) -> Vec<u8> {
-    compose(b'Z', &[user.as_str(), by.as_str()], None)
+    compose(Family::MembershipCounts, &[user.as_str(), by.as_str()], None)
 }
 
 /// Parses the last name of a key, which has `skipped` names before it.
@@ -261,11 +267,11 @@ pub(crate) fn titled_channels(after: Option<&ChannelName>) -> KeyRange {
 }
 
 pub(crate) fn removed(name: &ChannelName) -> Vec<u8> {
-    compose(b'l', &[name.as_str()], None)
+    compose(Family::RemovedChannel, &[name.as_str()], None)
 }
 
 pub(crate) fn former_channel(name: &ChannelName) -> Vec<u8> {
-    compose(b'G', &["r", name.as_str()], None)
+    compose(Family::FormerChannel, &[name.as_str()], None)
 }
 
 /// The marks of removed channels after this one, by name.
@@ -275,7 +281,7 @@ pub(crate) fn all_removed(after: Option<&ChannelName>) -> KeyRange {
 
 /// The index record that locates the messages of one entry.
 pub(crate) fn entry_index(newest: Timestamp) -> Vec<u8> {
-    compose(b'i', &[], Some(newest.0))
+    compose(Family::EntryIndex, &[], Some(newest.0))
 }
 
 /// The index records from the entry that posted `id` onwards.
@@ -291,17 +297,17 @@ pub(crate) fn newest_of_entry(key: &[u8]) -> Result<Timestamp> {
 
 /// Marks that a channel has had messages in a segment. The key stays when they expire.
 pub(crate) fn segment(channel: &ChannelName, begins: Timestamp) -> Vec<u8> {
-    message_key(b'h', channel, begins)
+    message_key(Family::Segment, channel, begins)
 }
 
 /// A channel's segments that begin with this message or an older one.
 pub(crate) fn segments(channel: &ChannelName, newest: Timestamp) -> KeyRange {
-    KeyRange { from: segment(channel, newest), to: Some(end_of(&compose(b'h', &[channel.as_str()], None))) }
+    KeyRange { from: segment(channel, newest), to: Some(end_of(&compose(Family::Segment, &[channel.as_str()], None))) }
 }
 
 /// The key prefix of a channel's blocks in a segment.
 fn in_segment(segment: Timestamp, channel: &ChannelName) -> Vec<u8> {
-    [&b"m"[..], &segment.0.to_be_bytes(), channel.as_str().as_bytes(), &[0]].concat()
+    [Family::Block.prefix(), &segment.0.to_be_bytes(), channel.as_str().as_bytes(), &[0]].concat()
 }
 
 pub(crate) fn block(segment: Timestamp, channel: &ChannelName, oldest: Timestamp) -> Vec<u8> {
@@ -316,7 +322,7 @@ pub(crate) fn blocks(segment: Timestamp, channel: &ChannelName, newest: Timestam
 }
 
 pub(crate) fn notes(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
-    message_key(b'o', channel, id)
+    message_key(Family::Notes, channel, id)
 }
 
 /// The notes of messages from the oldest to the newest, both included.
@@ -325,33 +331,33 @@ pub(crate) fn notes_between(channel: &ChannelName, oldest: Timestamp, newest: Ti
 }
 
 pub(crate) fn all_notes(channel: &ChannelName, page: &Page) -> KeyRange {
-    ids(compose(b'o', &[channel.as_str()], None), page)
+    ids(compose(Family::Notes, &[channel.as_str()], None), page)
 }
 
 pub(crate) fn extras(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
-    message_key(b'E', channel, id)
+    message_key(Family::Extras, channel, id)
 }
 
 /// Maps the source of an import to its local channel.
 pub(crate) fn import_of(source: &Label) -> Vec<u8> {
-    compose(b'I', &["f", source.as_str()], None)
+    compose(Family::Import, &["f", source.as_str()], None)
 }
 
 /// Maps a local channel to the source of its import.
 pub(crate) fn origin(channel: &ChannelName) -> Vec<u8> {
-    compose(b'I', &["o", channel.as_str()], None)
+    compose(Family::Import, &["o", channel.as_str()], None)
 }
 
 /// An imported message, by its timestamp at the source.
 pub(crate) fn imported(channel: &ChannelName, posted_at: Timestamp) -> Vec<u8> {
-    compose(b'I', &["m", channel.as_str()], Some(posted_at.0))
+    compose(Family::Import, &["m", channel.as_str()], Some(posted_at.0))
 }
 
 /// The total size of all files.
-pub(crate) const FILES: &[u8] = b"F";
+pub(crate) const FILES: &[u8] = Family::File.prefix();
 
 pub(crate) fn file(id: FileId) -> Vec<u8> {
-    compose(b'F', &[], Some(id.0.0))
+    compose(Family::File, &[], Some(id.0.0))
 }
 
 pub(crate) fn all_files() -> KeyRange {
@@ -359,33 +365,33 @@ pub(crate) fn all_files() -> KeyRange {
 }
 
 pub(crate) fn file_part(id: FileId, offset: u32) -> Vec<u8> {
-    let mut key = compose(b'P', &[], Some(id.0.0));
+    let mut key = compose(Family::FilePart, &[], Some(id.0.0));
     key.extend_from_slice(&offset.to_be_bytes());
     key
 }
 
-pub(crate) const MANIFESTS: &[u8] = b"Gh\0";
+pub(crate) const MANIFESTS: &[u8] = Family::Manifest.prefix();
 
 pub(crate) fn manifest(id: FileId) -> Vec<u8> {
     [MANIFESTS, &id.0.0.to_be_bytes()].concat()
 }
 
-pub(crate) const MOVED_FILES: &[u8] = b"Go\0";
+pub(crate) const MOVED_FILES: &[u8] = Family::MovedFile.prefix();
 
 pub(crate) fn moved_file(id: FileId) -> Vec<u8> {
     [MOVED_FILES, &id.0.0.to_be_bytes()].concat()
 }
 
 /// Each data node compares its value with the last request that it has carried out (R-35).
-pub const ERASE_REQUEST: &[u8] = b"Ge\0";
+pub const ERASE_REQUEST: &[u8] = Family::EraseRequest.prefix();
 
 pub(crate) fn thumbnail(id: FileId) -> Vec<u8> {
-    compose(b'K', &[], Some(id.0.0))
+    compose(Family::Thumbnail, &[], Some(id.0.0))
 }
 
 /// Marks a file that is not attached yet.
 pub(crate) fn unattached_file(id: FileId) -> Vec<u8> {
-    compose(b'U', &[], Some(newest_first(id.0)))
+    compose(Family::UnattachedFile, &[], Some(newest_first(id.0)))
 }
 
 /// The marks of unattached files with ids up to `newest`.
@@ -394,11 +400,11 @@ pub(crate) fn unattached_files(newest: Timestamp) -> KeyRange {
 }
 
 pub(crate) fn uploads_of(user: &UserName) -> Vec<u8> {
-    compose(b'X', &[user.as_str()], None)
+    compose(Family::Uploads, &[user.as_str()], None)
 }
 
 pub(crate) fn incomplete_file(id: FileId) -> Vec<u8> {
-    compose(b'Y', &[], Some(newest_first(id.0)))
+    compose(Family::IncompleteFile, &[], Some(newest_first(id.0)))
 }
 
 /// The marks of incomplete files with ids up to `newest`.
@@ -407,7 +413,7 @@ pub(crate) fn incomplete_files(newest: Timestamp) -> KeyRange {
 }
 
 pub(crate) fn text(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
-    message_key(b'T', channel, id)
+    message_key(Family::EditedText, channel, id)
 }
 
 pub(crate) fn reply(channel: &ChannelName, first: Timestamp, id: Timestamp) -> Vec<u8> {
@@ -417,7 +423,7 @@ pub(crate) fn reply(channel: &ChannelName, first: Timestamp, id: Timestamp) -> V
 }
 
 fn thread(channel: &ChannelName, first: Timestamp) -> Vec<u8> {
-    message_key(b'A', channel, first)
+    message_key(Family::Reply, channel, first)
 }
 
 pub(crate) fn replies(channel: &ChannelName, first: Timestamp, page: &Page) -> KeyRange {
@@ -437,34 +443,34 @@ pub(crate) fn thread_of(key: &[u8]) -> Result<(ChannelName, Timestamp)> {
 }
 
 pub(crate) fn placeholder(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
-    compose(b'G', &["placeholder", channel.as_str()], Some(newest_first(id)))
+    compose(Family::Placeholder, &[channel.as_str()], Some(newest_first(id)))
 }
 
 pub(crate) fn placeholders(channel: &ChannelName) -> KeyRange {
-    under(&compose(b'G', &["placeholder", channel.as_str()], None), None)
+    under(&compose(Family::Placeholder, &[channel.as_str()], None), None)
 }
 
 /// Holds the newest reply of the hidden run that begins at `oldest`.
 pub(crate) fn hidden_run_end(channel: &ChannelName, oldest: Timestamp) -> Vec<u8> {
-    message_key(b'B', channel, oldest)
+    message_key(Family::HiddenRunEnd, channel, oldest)
 }
 
 /// Marks a reply that the channel does not show.
 pub(crate) fn hidden(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
-    message_key(b'H', channel, id)
+    message_key(Family::HiddenReply, channel, id)
 }
 
 pub(crate) fn all_hidden(channel: &ChannelName, page: &Page) -> KeyRange {
-    ids(compose(b'H', &[channel.as_str()], None), page)
+    ids(compose(Family::HiddenReply, &[channel.as_str()], None), page)
 }
 
 pub(crate) fn stars(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
-    message_key(b's', channel, id)
+    message_key(Family::Stars, channel, id)
 }
 
 /// One part of a message's user list (`user_list.rs`).
-pub(crate) fn user_list(letter: u8, channel: &ChannelName, id: Timestamp, part: u8) -> Vec<u8> {
-    let mut key = message_key(letter, channel, id);
+pub(crate) fn user_list(family: Family, channel: &ChannelName, id: Timestamp, part: u8) -> Vec<u8> {
+    let mut key = message_key(family, channel, id);
     key.push(part);
     key
 }
@@ -493,16 +499,16 @@ fn channel_at_start(key: &[u8], rest: &[u8]) -> Result<ChannelName> {
 }
 
 pub(crate) fn reactions(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
-    message_key(b'R', channel, id)
+    message_key(Family::Reactions, channel, id)
 }
 
 pub(crate) fn starred(channel: &ChannelName, page: &Page) -> KeyRange {
-    ids(compose(b's', &[channel.as_str()], None), page)
+    ids(compose(Family::Stars, &[channel.as_str()], None), page)
 }
 
 /// The stars of one channel's messages, or of all messages.
 pub(crate) fn all_starred(channel: Option<&ChannelName>) -> KeyRange {
-    under(&compose(b's', channel.map(ChannelName::as_str).as_slice(), None), None)
+    under(&compose(Family::Stars, channel.map(ChannelName::as_str).as_slice(), None), None)
 }
 
 /// The stars of messages from the first to the last, both included.
@@ -511,11 +517,11 @@ pub(crate) fn starred_between(channel: &ChannelName, first: Timestamp, last: Tim
 }
 
 pub(crate) fn user_star(channel: &ChannelName, user: &UserName, id: Timestamp) -> Vec<u8> {
-    compose(b'u', &[channel.as_str(), user.as_str()], Some(newest_first(id)))
+    compose(Family::StarOfUser, &[channel.as_str(), user.as_str()], Some(newest_first(id)))
 }
 
 pub(crate) fn user_starred(channel: &ChannelName, user: &UserName, page: &Page) -> KeyRange {
-    ids(compose(b'u', &[channel.as_str(), user.as_str()], None), page)
+    ids(compose(Family::StarOfUser, &[channel.as_str(), user.as_str()], None), page)
 }
 
 /// All users' stars in the channels after this one, by name.
@@ -535,73 +541,73 @@ pub const LAST_OF_VERSION_9: &[u8] = b"gt";
 /// The same before cluster version 12.
 pub const LAST_OF_VERSION_11: &[u8] = b"gu";
 /// Present if the cluster is closed.
-pub(crate) const CLOSED: &[u8] = b"y";
+pub(crate) const CLOSED: &[u8] = Family::HasAccounts.prefix();
 /// The number of the newest entry of the audit trail.
-pub(crate) const LAST_AUDIT_NUMBER: &[u8] = b"j";
+pub(crate) const LAST_AUDIT_NUMBER: &[u8] = Family::Audit.prefix();
 /// The number of its oldest entry.
-pub(crate) const FIRST_AUDIT_NUMBER: &[u8] = b"O";
+pub(crate) const FIRST_AUDIT_NUMBER: &[u8] = Family::FirstAuditNumber.prefix();
 
 pub(crate) fn mentioned_by(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
-    message_key(b'Q', channel, id)
+    message_key(Family::Mentioned, channel, id)
 }
 
 pub(crate) fn mention(user: &UserName, channel: &ChannelName, id: Timestamp) -> Vec<u8> {
-    compose(b'M', &[user.as_str(), channel.as_str()], Some(newest_first(id)))
+    compose(Family::Mention, &[user.as_str(), channel.as_str()], Some(newest_first(id)))
 }
 
 /// The mentions of a user in a conversation, within the bounds of a page.
 pub(crate) fn mentions(user: &UserName, channel: &ChannelName, page: &Page) -> KeyRange {
-    ids(compose(b'M', &[user.as_str(), channel.as_str()], None), page)
+    ids(compose(Family::Mention, &[user.as_str(), channel.as_str()], None), page)
 }
 
 pub(crate) fn all_mentions(user: &UserName) -> KeyRange {
-    under(&compose(b'M', &[user.as_str()], None), None)
+    under(&compose(Family::Mention, &[user.as_str()], None), None)
 }
 
 /// Direct conversations are many, and rarely mention a group. One key for all of them stays in the engine's cache.
 pub(crate) fn last_group_mention(channel: &ChannelName) -> Vec<u8> {
-    compose(b'G', &["mention", if channel.is_direct() { "" } else { channel.as_str() }], None)
+    compose(Family::GroupMention, &[if channel.is_direct() { "" } else { channel.as_str() }], None)
 }
 
 /// How far a user has read a conversation.
 pub(crate) fn read_position(user: &UserName, channel: &ChannelName) -> Vec<u8> {
-    compose(b'L', &[user.as_str(), channel.as_str()], None)
+    compose(Family::ReadPosition, &[user.as_str(), channel.as_str()], None)
 }
 
 pub(crate) fn account(user: &UserName) -> Vec<u8> {
-    compose(b'p', &[user.as_str()], None)
+    compose(Family::Account, &[user.as_str()], None)
 }
 
 pub(crate) fn account_attributes(user: &UserName) -> Vec<u8> {
-    compose(b'D', &[user.as_str()], None)
+    compose(Family::AccountAttributes, &[user.as_str()], None)
 }
 
 pub(crate) fn picture(id: PictureId) -> Vec<u8> {
-    compose(b'J', &[], Some(id.0.0))
+    compose(Family::Picture, &[], Some(id.0.0))
 }
 
-pub(crate) const TEAM: &[u8] = b"G";
-pub(crate) const JOIN_LINK: &[u8] = b"Gi\0";
-pub(crate) const MAIL_TEXT_HIDDEN: &[u8] = b"Gm\0";
+pub(crate) const TEAM: &[u8] = Family::Team.prefix();
+pub(crate) const JOIN_LINK: &[u8] = Family::JoinLink.prefix();
+pub(crate) const MAIL_TEXT_HIDDEN: &[u8] = Family::MailTextHidden.prefix();
 
 pub(crate) fn name_taken(name: &ChannelName) -> Vec<u8> {
-    compose(b'G', &["t", name.as_str()], None)
+    compose(Family::NameTaken, &[name.as_str()], None)
 }
 
 pub(crate) fn posted_bytes(user: &UserName) -> Vec<u8> {
-    compose(b'G', &["f", user.as_str()], None)
+    compose(Family::PostedBytes, &[user.as_str()], None)
 }
 
 pub(crate) fn further_name(name: &ChannelName) -> Vec<u8> {
-    compose(b'G', &["n", name.as_str()], None)
+    compose(Family::FurtherName, &[name.as_str()], None)
 }
 
 pub(crate) fn closed_conversation(user: &UserName, channel: &ChannelName) -> Vec<u8> {
-    compose(b'G', &["c", user.as_str(), channel.as_str()], None)
+    compose(Family::ClosedConversation, &[user.as_str(), channel.as_str()], None)
 }
 
 pub(crate) fn closed_conversations(user: &UserName) -> KeyRange {
-    under(&compose(b'G', &["c", user.as_str()], None), None)
+    under(&compose(Family::ClosedConversation, &[user.as_str()], None), None)
 }
 
 /// The accounts after this one, by name.
@@ -610,31 +616,31 @@ pub(crate) fn accounts(after: Option<&UserName>) -> KeyRange {
 }
 
 pub(crate) fn token(hash: &TokenHash) -> Vec<u8> {
-    [b"z", &hash.0[..]].concat()
+    [Family::Token.prefix(), &hash.0[..]].concat()
 }
 
 pub(crate) fn token_of(user: &UserName, id: TokenId) -> Vec<u8> {
-    compose(b'q', &[user.as_str()], Some(newest_first(id.0)))
+    compose(Family::TokenOfUser, &[user.as_str()], Some(newest_first(id.0)))
 }
 
 pub(crate) fn passkeys(owner: PasskeyOwner) -> Vec<u8> {
-    [&compose(b'G', &["passkeys"], None)[..], &owner.0].concat()
+    [&compose(Family::Passkeys, &[], None)[..], &owner.0].concat()
 }
 
 pub(crate) fn session_start(user: &UserName, id: TokenId) -> Vec<u8> {
-    compose(b'G', &["s", user.as_str()], Some(id.0.0))
+    compose(Family::SessionStart, &[user.as_str()], Some(id.0.0))
 }
 
 pub(crate) fn token_maker(user: &UserName, id: TokenId) -> Vec<u8> {
-    compose(b'G', &["k", user.as_str()], Some(id.0.0))
+    compose(Family::TokenMaker, &[user.as_str()], Some(id.0.0))
 }
 
 pub(crate) fn webhook_secret(webhook: TokenId) -> Vec<u8> {
-    compose(b'S', &["webhook", &webhook.0.0.to_string()], None)
+    compose(Family::WebhookSecret, &[&webhook.0.0.to_string()], None)
 }
 
 pub(crate) fn webhook_digests(webhook: TokenId, bucket: u64) -> Vec<u8> {
-    compose(b'S', &["webhook", &webhook.0.0.to_string()], Some(bucket))
+    compose(Family::WebhookSecret, &[&webhook.0.0.to_string()], Some(bucket))
 }
 
 /// The secret and all digests.
@@ -643,53 +649,53 @@ pub(crate) fn of_webhook(webhook: TokenId) -> KeyRange {
 }
 
 pub(crate) fn host_card(channel: &ChannelName, webhook: TokenId, subject: u64) -> Vec<u8> {
-    compose(b'S', &["host-card", channel.as_str(), &webhook.0.0.to_string()], Some(subject))
+    compose(Family::HostCard, &[channel.as_str(), &webhook.0.0.to_string()], Some(subject))
 }
 
 pub(crate) fn host_card_of(id: Timestamp) -> Vec<u8> {
-    compose(b'S', &["host-card-of"], Some(id.0))
+    compose(Family::HostCardOf, &[], Some(id.0))
 }
 
 pub(crate) fn reach(user: &UserName) -> Vec<u8> {
-    compose(b'G', &["reach", user.as_str()], None)
+    compose(Family::Reach, &[user.as_str()], None)
 }
 
 pub(crate) fn all_reaches() -> KeyRange {
-    under(&compose(b'G', &["reach"], None), None)
+    under(&compose(Family::Reach, &[], None), None)
 }
 
 pub(crate) fn listing(user: &UserName) -> Vec<u8> {
-    compose(b'G', &["listed", "p", user.as_str()], None)
+    compose(Family::Listing, &["p", user.as_str()], None)
 }
 
 /// Holds the key of the group that has or had this handle.
 pub(crate) fn group_handle(handle: &UserName) -> Vec<u8> {
-    compose(b'G', &["group", "h", handle.as_str()], None)
+    compose(Family::Group, &["h", handle.as_str()], None)
 }
 
 pub(crate) fn pager(user: &UserName) -> Vec<u8> {
-    compose(b'S', &["on-call", "pager", user.as_str()], None)
+    compose(Family::Pager, &[user.as_str()], None)
 }
 
 pub(crate) fn tokens_of(user: &UserName) -> KeyRange {
-    under(&compose(b'q', &[user.as_str()], None), None)
+    under(&compose(Family::TokenOfUser, &[user.as_str()], None), None)
 }
 
 pub(crate) fn link_by(admin: &UserName, user: &UserName) -> Vec<u8> {
-    compose(b'V', &[admin.as_str(), user.as_str()], None)
+    compose(Family::LinkByAdmin, &[admin.as_str(), user.as_str()], None)
 }
 
 pub(crate) fn links_by(admin: &UserName) -> KeyRange {
-    under(&compose(b'V', &[admin.as_str()], None), None)
+    under(&compose(Family::LinkByAdmin, &[admin.as_str()], None), None)
 }
 
 /// The tokens of all users, by hash. A hash can begin with any bytes.
 pub(crate) fn all_tokens() -> KeyRange {
-    KeyRange { from: vec![b'z'], to: Some(vec![b'z' + 1]) }
+    Family::Token.range()
 }
 
 pub(crate) fn audit(number: u64) -> Vec<u8> {
-    compose(b'j', &[], Some(number))
+    compose(Family::Audit, &[], Some(number))
 }
 
 /// The entries of the audit trail before this one.

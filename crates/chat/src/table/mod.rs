@@ -3,11 +3,13 @@
 pub mod blocks;
 pub(crate) mod counts;
 pub mod failure;
+pub mod family;
 pub mod hints;
 pub mod hot;
 pub mod keys;
 pub mod kv;
 pub mod memo;
+pub(crate) mod memory;
 pub(crate) mod notes;
 pub mod overlay;
 pub mod scan;

@@ -4,6 +4,7 @@
 //! over these indexes. So a change writes only a few names, however many users there are. A list has at most
 //! [`STARS_MAX`] users, which bounds the size of each write and answer.
 
+use crate::table::family::Family;
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, damaged, encode};
@@ -57,14 +58,14 @@ impl UserBitmap {
 #[derive(Clone, Copy)]
 pub(crate) struct UserList<'m> {
     /// The key prefix.
-    pub(crate) letter: u8,
+    pub(crate) family: Family,
     pub(crate) message: MessageKey<'m>,
 }
 
 impl UserList<'_> {
     fn key(&self, part: u8) -> Vec<u8> {
         let (channel, id) = self.message;
-        keys::user_list(self.letter, channel, id, part)
+        keys::user_list(self.family, channel, id, part)
     }
 
     /// All users, ordered by index. Reports damage if `bitmap` refers to a missing user.

@@ -11,6 +11,7 @@ use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChan
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
+use crate::table::family::Family;
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
@@ -20,8 +21,8 @@ use crate::types::names::{ChannelName, Label, UserName};
 use serde::{Deserialize, Serialize};
 
 pub const DEFAULT_CHANNELS_MAX: usize = 20;
-const LINK_PREVIEWS: &[u8] = b"Gpreviews\0";
-const CALL_SERVICE: &[u8] = b"Gcalls\0";
+const LINK_PREVIEWS: &[u8] = Family::LinkPreviews.prefix();
+const CALL_SERVICE: &[u8] = Family::CallService.prefix();
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Team {
@@ -134,17 +135,6 @@ pub(crate) fn has_previews(store: &Overlay<'_>) -> Result<bool> {
 
 pub(crate) fn call_service(store: &Overlay<'_>) -> Result<CallService> {
     Ok(store.read(CALL_SERVICE)?.unwrap_or_default())
-}
-
-/// The settings that decide where texts and voices may go. Each has its name, and the change that gives its present value.
-pub(crate) fn switches(store: &Overlay<'_>) -> Result<[(&'static str, TeamChange); 5]> {
-    Ok([
-        ("texts in pushes", TeamChange::HidesPushText(stored(store)?.hides_push_text)),
-        ("texts in mails", TeamChange::HidesMailText(store.has(keys::MAIL_TEXT_HIDDEN)?)),
-        ("link previews", TeamChange::LinkPreviews(has_previews(store)?)),
-        ("calls", TeamChange::Calls(call_service(store)?)),
-        ("assistants", TeamChange::Assistants(grants::policy(store)?)),
-    ])
 }
 
 /// Adds a new account to the default channels that are not archived.

@@ -1,6 +1,7 @@
 //! Short forms for the values and steps that the tests of several features share.
 
 use super::prelude::*;
+use crate::restoring::{self, AccessRecord, Differences, RestoredStore};
 
 pub(crate) fn token(number: u8) -> TokenHash {
     TokenHash([number; 32])
@@ -239,4 +240,35 @@ pub(crate) fn change_group(handle: &str, change: GroupChange) -> ChangeGroup {
 
 pub(crate) fn profile(cluster: &Cluster, name: &str) -> Profile {
     Profile::find(&crate::Overlay::new(&cluster.disk), &user(name)).expect("reads").expect("an account")
+}
+
+impl Cluster {
+    pub(crate) fn backup(&self) -> Self {
+        Self {
+            disk: self.disk.clone(),
+            at: self.at,
+            last: self.last,
+            segment: self.segment,
+            ..Self::of_version(self.version)
+        }
+    }
+
+    pub(crate) fn access_record(&self) -> AccessRecord {
+        AccessRecord::of(&self.disk, self.version, Timestamp(self.at)).expect("reads")
+    }
+
+    /// Restores a backup over this cluster, whose data are the newer ones.
+    pub(crate) fn restore(&mut self, backup: &Self) -> Differences {
+        let newer = self.access_record();
+        let ended = restoring::ended_alerts(&backup.disk, &self.disk).expect("reads");
+        *self = Self { at: self.at + 10, ..backup.backup() };
+
+        let (version, now) = (self.version, Timestamp(self.at));
+        let (access, differences) =
+            RestoredStore { kv: &self.disk, version, now }.keep_access(&[], &newer).expect("reads");
+        self.disk.write(access);
+        let alerts = RestoredStore { kv: &self.disk, version, now }.resume_alerts(&ended).expect("reads");
+        self.disk.write(alerts);
+        differences
+    }
 }

@@ -1,7 +1,6 @@
 //! A store in memory that validates, applies and answers as a primary does, for the tests of all features.
 
 mod helpers;
-mod table;
 
 /// Everything that the tests of a feature need.
 pub(crate) mod prelude {
@@ -19,12 +18,13 @@ use crate::recall::{StoredOutcome, recall};
 use crate::table::blocks::Segment;
 use crate::table::failure::Failure;
 use crate::table::hints::Hints;
+use crate::table::kv::{Assisted, WriteBatch};
+pub(crate) use crate::table::memory::MemoryTable;
 use crate::table::overlay::Overlay;
 use crate::table::stamps::Stamps;
 use crate::types::events::Event;
 use prelude::*;
 use std::sync::Arc;
-pub(crate) use table::MemoryTable;
 
 /// An operation with its caller.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -56,6 +56,22 @@ pub(crate) struct Cluster {
 
 fn not_fatal<T>(result: Result<T, Failure>) -> Result<T, Refusal> {
     Failure::separate_fatal(result).expect("the table is intact")
+}
+
+impl MemoryTable {
+    /// The table as a read or a validation sees it at this time.
+    pub(crate) fn at(&self, now: Timestamp) -> Assisted<'_> {
+        Assisted { store: self, team_time: Some(now), memo: None, index: None }
+    }
+
+    pub(crate) fn write(&mut self, batch: WriteBatch) {
+        for (_, key, value) in batch.writes {
+            match value {
+                Some(value) => self.0.insert(key, value),
+                None => self.0.remove(&key),
+            };
+        }
+    }
 }
 
 impl Cluster {

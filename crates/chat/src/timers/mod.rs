@@ -6,6 +6,7 @@
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
+use crate::table::family::Family;
 use crate::table::keys::{compose, under};
 use crate::table::kv::{Direction, Result};
 use crate::table::overlay::{Overlay, decode, encode};
@@ -41,6 +42,21 @@ pub enum Task {
     Tell(UserName, Box<AccountNotice>),
     /// Counts the replies of some earlier threads, from this one on (`threads/deleted.rs`).
     CountDeletedReplies(ChannelName, Timestamp),
+}
+
+impl Task {
+    /// Whether a restore takes the timers with this task from the newer data.
+    pub(crate) fn is_access(&self) -> bool {
+        match self {
+            Self::EndAccess(_) | Self::EndGrant(..) | Self::EndSession(..) | Self::DestroyWithheld(_) => true,
+            Self::Remind(..)
+            | Self::Send(..)
+            | Self::CheckStream(_)
+            | Self::ClosePoll(_)
+            | Self::Tell(..)
+            | Self::CountDeletedReplies(..) => false,
+        }
+    }
 }
 
 /// News that the program's own bot brings to one person. Stored: add new variants at the end.
@@ -90,7 +106,7 @@ impl Queued for Task {
             | Self::CountDeletedReplies(..)
             | Self::Tell(..) => 0,
         };
-        [&compose(b'S', &["timer"], Some(due_at.0))[..], &order.to_be_bytes(), &encode(self)].concat()
+        [&compose(Family::Timer, &[], Some(due_at.0))[..], &order.to_be_bytes(), &encode(self)].concat()
     }
 }
 
@@ -128,7 +144,7 @@ impl Read for ReadTimers {
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<Timer>, Failure> {
-        let all = under(&compose(b'S', &["timer"], None), self.after.as_ref().map(Timer::key));
+        let all = under(&compose(Family::Timer, &[], None), self.after.as_ref().map(Timer::key));
         Ok(scan::take(store.kv(), &all, (TIMERS_MAX, Direction::Forward), |key, value| decode(key, value))?)
     }
 }

@@ -8,6 +8,7 @@ use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChan
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::keys::compose;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
@@ -52,9 +53,21 @@ pub enum VaultName {
 }
 
 impl VaultName {
+    /// Whether a restore keeps the newer record.
+    pub(crate) fn is_access(self) -> bool {
+        match self {
+            Self::Certificate | Self::JoinCodes | Self::Settings | Self::Directory | Self::SealKey => true,
+            // These describe the backup's own files.
+            Self::Bucket | Self::FileKey | Self::BucketCheck => false,
+            Self::Chores | Self::Backups | Self::Bulletins | Self::Setbacks | Self::Risks | Self::WarnedDevices => {
+                false
+            }
+        }
+    }
+
     /// The key in the store, whose value is a `VaultRecord`.
     pub fn key(self) -> Vec<u8> {
-        compose(b'S', &["v"], Some(self as u64))
+        compose(Family::Vault, &[], Some(self as u64))
     }
 }
 

@@ -5,7 +5,7 @@
 
 use super::settings::BackupPlan;
 use crate::service::vault::Vaulted;
-use lockstep_chat::{Trouble, VaultName};
+use lockstep_chat::{AccessDigest, Trouble, VaultName};
 use lockstep_parse::instants::{DAY_US, HOUR_US};
 use lockstep_protocol::ids::{ClusterId, Timestamp};
 use lockstep_repository::{Catalog, Made};
@@ -51,6 +51,15 @@ pub struct Backups {
     pub lost_files: u64,
     /// The time of the last backup of any kind, also into a single file.
     pub last_at: Option<Timestamp>,
+    /// The last access record of the catalog's series.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub access: Option<RecordedAccess>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RecordedAccess {
+    pub at: Timestamp,
+    pub digest: AccessDigest,
 }
 
 impl Vaulted for Backups {
@@ -69,6 +78,16 @@ impl Backups {
     /// The backups at the plan's place, the oldest first.
     pub fn made(&self, plan: &BackupPlan) -> &[Made] {
         if self.owner.1 == plan.place.to_string() { &self.catalog.backups } else { &[] }
+    }
+
+    /// Whether this cluster has made a backup at the plan's place. Only then does `catalog` have its own series.
+    pub fn has_begun(&self, plan: &BackupPlan, cluster: ClusterId) -> bool {
+        self.owner == owner(plan, cluster) && !self.catalog.backups.is_empty()
+    }
+
+    /// A restore uses only an access record that is newer than its backup.
+    pub fn lacks_access_record(&self) -> bool {
+        self.access.map(|recorded| recorded.at) < self.last_at
     }
 
     /// The time of the last backup, if the next one is overdue.
@@ -151,6 +170,7 @@ impl Backups {
             self.owner = owner(plan, cluster);
             self.catalog = self.catalog.successor(random);
             self.nights.clear();
+            self.access = None;
         }
         self.catalog.clone()
     }

@@ -25,7 +25,7 @@
 use crate::ids::{Incarnation, Index, Timestamp, ViewNumber, Voter};
 use crate::operation::ScopedKey;
 use lockstep_chat::Result;
-use lockstep_chat::table::keys::{compose, number_of};
+use lockstep_chat::table::keys::{number_of, with_prefix};
 use lockstep_chat::table::kv::KeyRange;
 use lockstep_chat::table::overlay::{damaged, encode};
 
@@ -49,7 +49,7 @@ const UUID_TIME_BYTES: usize = 6;
 pub(super) type StoredKey = [u8; STORED_KEY_BYTES];
 
 pub(super) fn stored_key(owner: &ScopedKey) -> StoredKey {
-    let digest = blake3::hash(&compose(b'k', &[owner.user.as_str(), owner.key.as_str()], None));
+    let digest = blake3::hash(&with_prefix(b"k", &[owner.user.as_str(), owner.key.as_str()], None));
     let mut stored_key = [b'k'; STORED_KEY_BYTES];
     let mut from = 1;
     if let Some(uuid_time_ms) = uuid_time_ms(owner.key.as_str()) {
@@ -82,7 +82,7 @@ pub(super) fn expiry_time_of(key: &[u8]) -> Result<Timestamp> {
 }
 
 pub(super) fn events(entry: Index) -> Vec<u8> {
-    compose(b'e', &[], Some(entry.0))
+    with_prefix(b"e", &[], Some(entry.0))
 }
 
 /// The events of this entry and of all later ones.
@@ -92,7 +92,7 @@ pub(super) fn events_from(entry: Index) -> KeyRange {
 
 /// Marks the first entry of a view.
 pub(super) fn view_entry(entry: Index) -> Vec<u8> {
-    compose(b'f', &[], Some(entry.0))
+    with_prefix(b"f", &[], Some(entry.0))
 }
 
 /// The first entries of the views that are still kept, in order.
@@ -101,7 +101,7 @@ pub(super) fn view_entries() -> KeyRange {
 }
 
 pub(super) fn view(number: ViewNumber) -> Vec<u8> {
-    compose(b'v', &[], Some(number.0))
+    with_prefix(b"v", &[], Some(number.0))
 }
 
 pub(super) fn views() -> KeyRange {
@@ -118,7 +118,7 @@ pub(super) fn members() -> KeyRange {
 
 /// The lower bound in the expiry index for `at` and later times.
 pub(super) fn expiry_from(at: Timestamp) -> Vec<u8> {
-    compose(b'x', &[], Some(at.0))
+    with_prefix(b"x", &[], Some(at.0))
 }
 
 /// The number of entries with an event that is not personal, since cluster version 10.

@@ -8,7 +8,7 @@ use crate::storage::kv::{Direction, KeyRange, Kv, ReadKv, Table, WriteBatch};
 use crate::storage::sim_disk::SimDisk;
 use crate::storage::tests::{History, channel, owner, posting};
 use crate::store::{Hints, State, apply, digest, query, state, validate};
-use lockstep_chat::table::keys::{LAST_OF_VERSION_11, compose};
+use lockstep_chat::table::keys::{LAST_OF_VERSION_11, with_prefix};
 use lockstep_chat::table::kv::TableError;
 use lockstep_chat::table::overlay::encode;
 use lockstep_chat::{
@@ -21,12 +21,12 @@ mod repeats;
 
 /// The key of a message's stars, as documented in `lockstep_chat::table::keys`.
 fn stars_key(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
-    compose(b's', &[channel.as_str()], Some(!id.0))
+    with_prefix(b"s", &[channel.as_str()], Some(!id.0))
 }
 
 /// The key of one part of the users who ever starred a message.
 fn starrers_key(channel: &ChannelName, id: Timestamp, part: u8) -> Vec<u8> {
-    let mut key = compose(b'w', &[channel.as_str()], Some(!id.0));
+    let mut key = with_prefix(b"w", &[channel.as_str()], Some(!id.0));
     key.push(part);
     key
 }
@@ -463,7 +463,7 @@ fn starred_by(bench: &mut Bench, id: u64, users: &[UserName]) {
     let mut batch = WriteBatch::default();
     batch.put(Table::Store, stars_key(&channel, id), encode(&places));
     users.iter().for_each(|user| {
-        batch.put(Table::Store, compose(b'u', &[channel.as_str(), user.as_str()], Some(!id.0)), Vec::new())
+        batch.put(Table::Store, with_prefix(b"u", &[channel.as_str(), user.as_str()], Some(!id.0)), Vec::new())
     });
     for (part, users) in (0..).zip(users.chunks(25)) {
         batch.put(Table::Store, starrers_key(&channel, id, part), encode(&users));

@@ -29,13 +29,16 @@ const TURNED_OFF: &str = "earlier backups stay there, although the backups are o
 pub struct Leftover {
     /// A stable name for programs.
     kind: &'static str,
-    place: String,
+    pub(super) place: String,
     detail: String,
+    /// A restore has put a whole data directory aside here, which never expires.
+    #[serde(skip)]
+    pub(super) is_replaced_data: bool,
 }
 
 impl Leftover {
     fn new(kind: &'static str, place: impl Display, detail: &str) -> Self {
-        Self { kind, place: place.to_string(), detail: detail.to_owned() }
+        Self { kind, place: place.to_string(), detail: detail.to_owned(), is_replaced_data: false }
     }
 
     pub fn former_bucket(location: &str) -> Self {
@@ -58,7 +61,8 @@ impl Leftover {
                 "a node keeps writes here that the cluster lacks, with all its other data. Delete this file"
             }
         };
-        Self::new("set_aside", &old.path, &format!("{detail}{on_machine}"))
+        let leftover = Self::new("set_aside", &old.path, &format!("{detail}{on_machine}"));
+        Self { is_replaced_data: old.kind == OldKind::Replaced, ..leftover }
     }
 
     /// A place that gives no answer does not count as clean.
@@ -114,7 +118,7 @@ async fn beside_new_backups(operator: &Operator, place: &Place, found: &mut Vec<
     for series in BTreeSet::from_iter(others.map(|name| &name.series)) {
         let detail = format!(
             "it has the backups of another history, such as the one before a restore. \
-             If nobody needs them, delete backups/*_{series}_* there, and then objects/{series}"
+             If nobody needs them, delete backups/*_{series}_* and access/*_{series}.age there, and then objects/{series}"
         );
         found.push(Leftover::new("backups", place, &detail));
     }

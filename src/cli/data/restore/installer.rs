@@ -5,18 +5,20 @@ use crate::settings::Settings;
 use lockstep_actors::engine::{Engine, FaultPlan};
 use lockstep_actors::wall_clock;
 use lockstep_chat::files::stored;
+use lockstep_chat::restoring::{AccessRecord, RestoredStore};
 use lockstep_chat::{Action, ChannelName, Manifest, Packed, Proof, ReadVault, SealFile, UserName, WriteVault, export};
 use lockstep_console::output::complain;
 use lockstep_gateway::headers::fresh_key;
 use lockstep_gateway::service::files::bucket::BucketChoice;
 use lockstep_gateway::service::vault::Vaulted;
+use lockstep_gateway::upkeep::backups::Backups;
 use lockstep_protocol::backup::Record;
 use lockstep_protocol::ids::{Hash, Incarnation, Index, TIMESTAMP_MAX, Timestamp, Voter, WriteId};
 use lockstep_protocol::log::{Batch, Entry};
 use lockstep_protocol::machine::Limits;
 use lockstep_protocol::operation::{LoggedOperation, Operation, ScopedKey};
-use lockstep_protocol::storage::kv::ReadKv;
-use lockstep_protocol::storage::{Storage, StorageError, StorageEvent, StorageRequest, Verdict};
+use lockstep_protocol::storage::kv::{Kv, ReadKv, WriteBatch};
+use lockstep_protocol::storage::{Storage, StorageEvent, StorageRequest, Verdict};
 use lockstep_protocol::store::{self, Hints};
 use lockstep_protocol::version::OLDEST_SERVED;
 use std::path::Path;
@@ -26,7 +28,7 @@ const SEALS_PER_ENTRY: usize = 32;
 
 /// Reads a record of the vault from the store of a stopped node. Also returns when it was written.
 pub fn read_vault<T: Vaulted>(tables: &dyn ReadKv) -> Result<Option<(T, Timestamp)>, CommandError> {
-    let read = export::read(tables, &ReadVault { name: T::NAME }).map_err(StorageError::from)?;
+    let read = export::read(tables, &ReadVault { name: T::NAME })?;
     let Ok(Some(record)) = read else { return Ok(None) };
     let content = serde_json::from_slice(&record.content.0)
         .map_err(|_| CommandError::new("a later release has written this data"))?;
@@ -47,6 +49,8 @@ pub struct Installer {
     pub storage: Storage<Engine>,
     pub(super) incarnation: Incarnation,
     writes: u64,
+    /// The newer data may have ids up to this time.
+    taken_until: Timestamp,
 }
 
 impl Installer {
@@ -57,10 +61,10 @@ impl Installer {
         incarnation: Incarnation,
         limits: &Limits,
     ) -> Result<Self, CommandError> {
-        let engine = Engine::open(directory, FaultPlan::default()).map_err(StorageError::from)?;
+        let engine = Engine::open(directory, FaultPlan::default())?;
         let (mut storage, _) = Storage::open(engine, voter, incarnation, limits)?;
-        storage.perform(vec![StorageRequest::InstallBegin]).map_err(StorageError::from)?;
-        Ok(Self { storage, incarnation, writes: 0 })
+        storage.perform(vec![StorageRequest::InstallBegin])?;
+        Ok(Self { storage, incarnation, writes: 0, taken_until: Timestamp(0) })
     }
 
     /// Adds a record of a backup.
@@ -86,7 +90,7 @@ impl Installer {
 
     /// the backup's own entries have applied by the rules of their version. All that follows needs today's.
     pub(super) fn raise_old_version(&mut self) -> Result<(), CommandError> {
-        let version = store::version(self.storage.kv_mut()).map_err(StorageError::from)?;
+        let version = store::version(self.storage.kv_mut())?;
         if version < OLDEST_SERVED {
             self.append(Batch::Upgrade(OLDEST_SERVED))?;
             complain(format_args!(
@@ -96,9 +100,42 @@ impl Installer {
         Ok(())
     }
 
+    /// The store may then get records of the newer data, which have their formats and their ids.
+    pub(super) fn follow(&mut self, newer: &AccessRecord) -> Result<(), CommandError> {
+        self.taken_until = newer.at;
+        if store::version(self.kv())? < newer.version { self.append(Batch::Upgrade(newer.version)) } else { Ok(()) }
+    }
+
+    pub(super) fn kv(&mut self) -> &Engine {
+        self.storage.kv_mut()
+    }
+
+    fn next_timestamp(&mut self) -> Result<Timestamp, CommandError> {
+        let last = store::state(self.kv())?.last_timestamp.max(self.taken_until);
+        Ok(wall_clock::now().max(Timestamp(last.0.saturating_add(1))))
+    }
+
+    pub(super) fn restored(&mut self) -> Result<RestoredStore<'_>, CommandError> {
+        let now = self.next_timestamp()?;
+        Ok(RestoredStore { version: store::version(self.kv())?, kv: self.kv(), now })
+    }
+
+    /// Changes the store past the log, which is safe because later replicas begin with a copy of the store.
+    ///
+    /// An entry follows, so that no position of the log stands for two states.
+    pub(super) fn change_store(&mut self, writes: WriteBatch) -> Result<(), CommandError> {
+        if writes.writes.is_empty() {
+            return Ok(());
+        }
+
+        self.storage.kv_mut().write(writes)?;
+        let (backups, written_at) = read_vault::<Backups>(self.kv())?.unzip();
+        self.write_vault(&backups.unwrap_or_default(), written_at)
+    }
+
     /// A removed name cannot return. A rehearsal takes no former name, because it would call that name's former address.
     pub(super) fn name_conflict(&mut self, settings: &Settings) -> Result<Option<NameConflict>, CommandError> {
-        let members = store::members(self.storage.kv_mut()).map_err(StorageError::from)?;
+        let members = store::members(self.storage.kv_mut())?;
         let is_rehearsal = settings.outgoing.rehearsal;
         let is_taken = |voter: &Voter| members.has_left(voter) || (is_rehearsal && members.knows(voter));
         let node = Some(settings.node_voter()).filter(is_taken);
@@ -122,7 +159,7 @@ impl Installer {
 
     /// Appends an entry to the log, as if the cluster had committed it.
     pub(super) fn append(&mut self, batch: Batch) -> Result<(), CommandError> {
-        let state = store::state(self.storage.kv_mut()).map_err(StorageError::from)?;
+        let state = store::state(self.storage.kv_mut())?;
         self.put(Record::Entries(vec![Entry::new(state.index.next(), state.hash, batch).into()]))
     }
 
@@ -134,13 +171,13 @@ impl Installer {
     /// Appends a user's write, after the checks of a primary. The inner error says why it is refused.
     pub(super) fn write_as(&mut self, user: &UserName, action: Action) -> Result<Result<(), String>, CommandError> {
         let kv = self.storage.kv_mut();
-        if store::version(kv).map_err(StorageError::from)? < action.since() {
+        if store::version(kv)? < action.since() {
             return Ok(Err("the backup is too old for it".to_owned()));
         }
 
         let operation = operation_of(user, action)?.with_proof(Proof::Operator);
         let verdicts = store::validate(kv, std::slice::from_ref(&operation), &Hints::default());
-        match verdicts.map_err(StorageError::from)?.pop() {
+        match verdicts?.pop() {
             Some(Verdict::Valid(channel, _)) => self.append_operations(vec![(operation, channel)]).map(Ok),
             Some(Verdict::Failed(error)) => Ok(Err(error.to_string())),
             Some(Verdict::Known(..)) | None => Ok(Ok(())),
@@ -153,8 +190,8 @@ impl Installer {
     }
 
     fn append_operations(&mut self, locked: Vec<(Operation, ChannelName)>) -> Result<(), CommandError> {
-        let state = store::state(self.storage.kv_mut()).map_err(StorageError::from)?;
-        let first = wall_clock::now().max(Timestamp(state.last_timestamp.0.saturating_add(1)));
+        let state = store::state(self.storage.kv_mut())?;
+        let first = self.next_timestamp()?;
         let mut operations = Vec::new();
         for (number, (operation, channel)) in (0..).zip(locked) {
             let at = Timestamp(first.0.saturating_add(number)).min(TIMESTAMP_MAX);
@@ -169,7 +206,7 @@ impl Installer {
         self.write_vault(&change(old), Some(written_at))
     }
 
-    pub(super) fn write_vault<T: Vaulted>(&mut self, new: &T, replaces: Option<Timestamp>) -> Result<(), CommandError> {
+    fn write_vault<T: Vaulted>(&mut self, new: &T, replaces: Option<Timestamp>) -> Result<(), CommandError> {
         let content = Packed(serde_json::json!(new).to_string().into_bytes());
         self.operate(WriteVault { name: T::NAME, replaces, content }.into())
     }
@@ -178,7 +215,7 @@ impl Installer {
     /// Returns the address of the former folder.
     pub(super) fn leave_former_bucket(&mut self) -> Result<Option<String>, CommandError> {
         let mut moved = Vec::new();
-        stored::for_each_moved(self.storage.kv_mut(), |manifest| moved.push(manifest)).map_err(StorageError::from)?;
+        stored::for_each_moved(self.storage.kv_mut(), |manifest| moved.push(manifest))?;
         for manifests in moved.chunks(SEALS_PER_ENTRY) {
             for manifest in manifests {
                 self.storage.kv_mut().files.renew(&manifest.name()).map_err(files_failed)?;
@@ -205,9 +242,9 @@ impl Installer {
     fn write(&mut self, request: impl FnOnce(WriteId) -> StorageRequest) -> Result<(), CommandError> {
         self.writes += 1;
         let write = WriteId(self.writes);
-        let events = self.storage.perform(vec![request(write)]).map_err(StorageError::from)?;
+        let events = self.storage.perform(vec![request(write)])?;
         // Without this, the engine would keep the whole store in its write buffers.
-        self.storage.kv_mut().tidy().map_err(StorageError::from)?;
+        self.storage.kv_mut().tidy()?;
         let is_done =
             |event: &StorageEvent| matches!(event, StorageEvent::Durable { write: done, .. } if *done == write);
         if events.iter().any(is_done) {

@@ -6,6 +6,7 @@ use crate::cli::common::CommandError;
 use crate::cli::data::backup::{check_chain, read_shown};
 use crate::cli::data::repository::Opened;
 use lockstep_chat::Manifest;
+use lockstep_chat::restoring::AccessRecord;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_repository::Made;
 use std::fs::File;
@@ -34,6 +35,14 @@ impl<'a> Origin<'a> {
         match self {
             Self::Files(_) => None,
             Self::Repository { opened, .. } => Some(opened.made(at)),
+        }
+    }
+
+    /// Backup files have none.
+    pub async fn access_records(&self) -> Result<Vec<AccessRecord>, CommandError> {
+        match self {
+            Self::Files(_) => Ok(Vec::new()),
+            Self::Repository { opened, .. } => opened.access_records().await,
         }
     }
 

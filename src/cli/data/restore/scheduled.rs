@@ -11,7 +11,6 @@ use lockstep_chat::{
 };
 use lockstep_gateway::actions::bot_words;
 use lockstep_gateway::languages::Languages;
-use lockstep_protocol::storage::StorageError;
 use lockstep_protocol::storage::kv::TableError;
 use std::collections::BTreeSet;
 
@@ -58,12 +57,12 @@ pub(super) fn hold(
     outdated: &BTreeSet<ScheduledId>,
 ) -> Result<usize, CommandError> {
     let languages = Languages::new(lockstep_web::translations());
-    let mut held = waiting(installer.storage.kv_mut()).map_err(StorageError::from)?;
+    let mut held = waiting(installer.storage.kv_mut())?;
     held.retain(|(_, scheduled)| scheduled.due_at <= now() || outdated.contains(&scheduled.id));
 
     for (user, scheduled) in &held {
         let tag = export::read(installer.storage.kv_mut(), &ReadLanguage { user: user.clone() });
-        let language = languages.get(tag.map_err(StorageError::from)?.unwrap_or_default().as_ref());
+        let language = languages.get(tag?.unwrap_or_default().as_ref());
         installer.operate(bot_words::held(language, url, user, scheduled)?.into())?;
     }
     Ok(held.len())

@@ -74,6 +74,8 @@ fn node_plan(folder: &Folder, settings: &Settings) -> Result<NodePlan, CommandEr
 impl Parts {
     async fn serve(&mut self, folder: &Folder, settings: &Settings, welcome: &Welcome) -> Result<(), CommandError> {
         process::refuse_unfinished_restore(&settings.node.data_dir)?;
+        process::delete_draft(&folder.0);
+        process::delete_draft(&settings.node.data_dir);
         folder.finish_renewal()?;
         let plan = (!settings.gateway.name.is_empty())
             .then(|| process::gateway_plan(settings, &folder.settings()))

@@ -20,7 +20,7 @@ fn heartbeat_due_at(team: &OnCall) -> Option<u64> {
 }
 
 #[test]
-fn a_restore_rings_only_for_new_alerts_and_a_rehearsal_for_none() {
+fn a_restore_rings_again_for_an_open_alert_and_a_rehearsal_for_none() {
     let webhook = RingService::start();
     webhook.state().is_down = true; // So the backup still owes the old ring.
     let mut team = OnCall::start(Plan { settings: allowing(&[webhook.address]), ..SMALL });
@@ -35,20 +35,15 @@ fn a_restore_rings_only_for_new_alerts_and_a_rehearsal_for_none() {
     operate(&team.cluster, "backup night.backup").is(0, &[]);
     team.cluster.kill_all();
     team.cluster.wipe(1);
-    operate(&team.cluster, "restore night.backup").is(0, &[]);
+    operate(&team.cluster, "restore night.backup --yes").is(0, &[]);
     webhook.state().is_down = false;
     team.cluster.node(1).start();
     restart_with(&mut team.cluster, 0, &[]);
 
     let poll = format!("{topic}/json?poll=1&since=0");
     let is_silent = |team: &OnCall| get(&team.cluster, &poll, &[]).text().is_some_and(|lines| lines.is_empty());
-    assert_eq!(team.alert(&old)["resolved"]["restore"], true);
-    assert!(is_silent(&team));
     assert!(eventually("a new period", || heartbeat_due_at(&team)) > was_due_at);
-
-    team.send(&hook, &group("DiskFull", "firing"));
-    let new = team.wait_for_alert("DiskFull");
-    has(&webhook.wait_for(json!({ "status": 200 })), json!({ "type": "ring", "alert": new, "count": 1 }));
+    has(&webhook.wait_for(json!({ "status": 200 })), json!({ "type": "ring", "alert": old, "count": 1 }));
     assert_eq!(get(&team.cluster, &poll, &[]).json["title"], "DiskFull");
 
     team.cluster.gateways[0].set_variable("LOCKSTEP__OUTGOING__REHEARSAL", "true");

@@ -96,7 +96,7 @@ fn a_gateway_from_before_a_restore_does_not_claim_to_serve() {
         for server in [gateway, node, founder] {
             server.kill();
         }
-        run("on 1 lockstep restore monday.backup --replace").is(0, &["newer data of this machine end at"]);
+        run("on 1 lockstep restore monday.backup --replace").is(0, &["knows of no removal after"]);
         let _restored = Server::ready(1, "serve");
         run("on 3 lockstep service install").is(1, &["before a restore", "empty its folder"]);
     });

@@ -13,6 +13,7 @@ use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::events::Change;
 use crate::types::feature::Feature;
@@ -92,8 +93,8 @@ impl Operation for AddOnCallTeam {
         let group = self.check(context.store, context.user)?;
         context.require_newest()?;
 
-        if !context.store.has(&key("key"))? {
-            context.store.put(key("key"), encode(&self.team.ring_key));
+        if !context.store.has(&key(Family::RingKey))? {
+            context.store.put(key(Family::RingKey), encode(&self.team.ring_key));
         }
         PrepareOwnBot.apply(context)?;
         jobs::begin(context, JobName::Rings)?;
@@ -113,7 +114,7 @@ impl Operation for AddOnCallTeam {
             acknowledged_s: context.has(Feature::AcknowledgementTimeouts).then_some(ACKNOWLEDGED_DEFAULT_S),
         };
         on_call::put_team(context.store, &team);
-        context.store.put(id_key("group", team.id), encode(&group.created_at));
+        context.store.put(id_key(Family::OnCallGroup, team.id), encode(&group.created_at));
         audit(context, Some(&team), OnCallAct::TeamAdded, None)?;
         context.emit(Change::OnCallChanged { channel: team.channel });
         Ok(context.done())

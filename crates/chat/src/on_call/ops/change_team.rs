@@ -11,6 +11,7 @@ use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::events::Change;
@@ -247,8 +248,8 @@ fn remove_team(context: &mut Context<'_, '_, '_>, team: TeamId) -> Result<()> {
     }
     AlertTimer::at_once(AlertTask::TellLeft { team }).cancel(context.store);
     reviews::remove_review(context.store, team)?;
-    context.store.delete(id_key("group", team));
-    context.store.delete(id_key("team", team));
+    context.store.delete(id_key(Family::OnCallGroup, team));
+    context.store.delete(id_key(Family::OnCallTeam, team));
 
     if !on_call::has_teams(context.store)? {
         context.emit(Change::TeamChanged);

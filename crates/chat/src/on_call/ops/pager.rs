@@ -6,6 +6,7 @@ use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::ids::RingDeviceId;
 use crate::types::names::{ChannelName, Label, UserName};
@@ -82,7 +83,7 @@ impl Operation for ChangePager {
 
         match &*self.change {
             PagerChange::AddDevice { address, .. } => check_device(store, user, address)?,
-            PagerChange::Calendar(Some(code)) => require_unused(store, pagers::CALENDAR, code)?,
+            PagerChange::Calendar(Some(code)) => require_unused(store, Family::PagerCalendar, code)?,
             PagerChange::RemoveDevice(_)
             | PagerChange::RemoveAll
             | PagerChange::Calendar(None)
@@ -118,7 +119,7 @@ fn check_device(store: &Overlay<'_>, user: &UserName, address: &DeviceAddress) -
             let fits = push.public_key.0.len() + push.secret.0.len() <= PUSH_KEYS_BYTES_MAX;
             limits::require_valid(fits, "the keys of a push subscription have at most 256 bytes; subscribe again")?;
         }
-        DeviceAddress::Ntfy { topic } => require_unused(store, pagers::TOPIC, topic)?,
+        DeviceAddress::Ntfy { topic } => require_unused(store, Family::PagerTopic, topic)?,
         DeviceAddress::ForeignNtfy { url: text } | DeviceAddress::Pushover { key: text } => {
             limits::check_address(&text.0)?
         }
@@ -129,7 +130,7 @@ fn check_device(store: &Overlay<'_>, user: &UserName, address: &DeviceAddress) -
     limits::require_valid(others < RING_DEVICES_MAX, "a person has at most 10 devices that ring; remove one first")
 }
 
-fn require_unused(store: &Overlay<'_>, index: &str, secret: &Packed) -> Result<(), Failure> {
+fn require_unused(store: &Overlay<'_>, index: Family, secret: &Packed) -> Result<(), Failure> {
     limits::check_secret(secret)?;
     limits::require_valid(pagers::owner_of(store, index, secret)?.is_none(), "this topic or code is in use; try again")
 }

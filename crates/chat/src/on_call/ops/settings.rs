@@ -7,6 +7,7 @@ use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
+use crate::table::family::Family;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::on_call::OnCallAct;
@@ -119,7 +120,7 @@ impl Operation for ChangeOnCallSettings {
             OnCallSetting::WebhookCounts(is_on) => settings.webhook_counts = is_on,
         }
 
-        context.store.put(key("settings"), encode(&settings));
+        context.store.put(key(Family::OnCallSettings), encode(&settings));
         audit(context, None, OnCallAct::SettingChanged, Label::new(self.change.name()).ok())?;
         Ok(context.done())
     }

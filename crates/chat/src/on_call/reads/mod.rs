@@ -9,6 +9,7 @@ use crate::on_call::{self, AlertSource, AlertTimer, OnCallSettings, OnCallTeam, 
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
+use crate::table::family::Family;
 use crate::table::keys::under;
 use crate::table::kv::Direction;
 use crate::table::overlay::{Overlay, decode};
@@ -125,10 +126,10 @@ impl Read for ReadPagers {
             PagerBy::User(user) => owners.extend([user.clone()]),
             PagerBy::Topics(topics) => {
                 for topic in topics.iter().take(TOPICS_MAX) {
-                    owners.extend(pagers::owner_of(store, pagers::TOPIC, topic)?);
+                    owners.extend(pagers::owner_of(store, Family::PagerTopic, topic)?);
                 }
             }
-            PagerBy::Calendar(code) => owners.extend(pagers::owner_of(store, pagers::CALENDAR, code)?),
+            PagerBy::Calendar(code) => owners.extend(pagers::owner_of(store, Family::PagerCalendar, code)?),
         }
 
         let mut found = Vec::new();
@@ -164,7 +165,7 @@ impl Read for ReadOnCallSetup {
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<OnCallSetup, Failure> {
         Ok(OnCallSetup {
-            ring_key: store.read(&key("key"))?,
+            ring_key: store.read(&key(Family::RingKey))?,
             settings: on_call::settings(store)?,
             monthly_test_at: on_call::monthly(store)?,
         })
@@ -187,7 +188,7 @@ impl Read for ReadAlertTimers {
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<AlertTimer>, Failure> {
-        let later = under(&key("timer"), self.after.as_ref().map(AlertTimer::key));
+        let later = under(&key(Family::AlertTimer), self.after.as_ref().map(AlertTimer::key));
         Ok(scan::take(store.kv(), &later, (TIMERS_MAX, Direction::Forward), |key, value| decode(key, value))?)
     }
 }

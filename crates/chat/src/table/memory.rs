@@ -1,28 +1,12 @@
-//! The store table in memory.
+//! The store table in memory, for an access record and for tests.
 
-use crate::table::kv::{Assisted, Direction, KeyRange, ReadKv, Result, Table, Visit, WriteBatch};
-use crate::types::time::Timestamp;
+use crate::table::kv::{Direction, KeyRange, ReadKv, Result, Table, Visit};
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ops::Bound;
 
-#[derive(Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct MemoryTable(pub(crate) BTreeMap<Vec<u8>, Vec<u8>>);
-
-impl MemoryTable {
-    /// The table as a read or a validation sees it at this time.
-    pub(crate) fn at(&self, now: Timestamp) -> Assisted<'_> {
-        Assisted { store: self, team_time: Some(now), memo: None, index: None }
-    }
-
-    pub(crate) fn write(&mut self, batch: WriteBatch) {
-        for (_, key, value) in batch.writes {
-            match value {
-                Some(value) => self.0.insert(key, value),
-                None => self.0.remove(&key),
-            };
-        }
-    }
-}
 
 impl ReadKv for MemoryTable {
     fn get(&self, _: Table, key: &[u8]) -> Result<Option<Vec<u8>>> {

@@ -1,0 +1,155 @@
+//! A restore rewinds content, never access.
+//!
+//! Each family of keys declares which of the two it is (`table/family.rs`). A restore takes the content from the backup,
+//! and replaces the families of access with those of an [`AccessRecord`] of newer data. Two things need more than that
+//! copy, because content depends on them: the members of channels (`channels.rs`), and accounts on which the two states
+//! disagree (`accounts.rs`). `docs/run/backup.md` states the rule for operators.
+//!
+//! The changes are no operation. They go straight into the store of a new cluster, before it has a second replica.
+
+mod accounts;
+mod channels;
+mod families;
+pub mod record;
+
+pub use accounts::AccountDifference;
+pub use record::AccessRecord;
+
+use crate::accounts::audit::AuditEntry;
+use crate::request::context::Context;
+use crate::table::blocks::NewMessages;
+use crate::table::family::Family;
+use crate::table::hints::Hints;
+use crate::table::keys;
+use crate::table::kv::{ReadKv, Result, WriteBatch};
+use crate::table::overlay::{Overlay, decode};
+use crate::types::audit::{AccountChange, Act};
+use crate::types::feature::Feature;
+use crate::types::ids::AlertId;
+use crate::types::names::UserName;
+use crate::types::time::Timestamp;
+use crate::{alerts, on_call};
+use std::collections::BTreeSet;
+
+/// The store of a backup, before it serves.
+#[derive(Clone, Copy)]
+pub struct RestoredStore<'a> {
+    pub kv: &'a dyn ReadKv,
+    /// Its cluster version, which must not be below that of the newer data.
+    pub version: u16,
+    pub now: Timestamp,
+}
+
+/// How the access of the newer data differs from that of the backup.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Differences {
+    /// The newest data lack changes that the backup or earlier data have, as after a restore without newer data.
+    pub has_diverged: bool,
+    pub accounts: BTreeSet<(AccountDifference, UserName)>,
+    /// The names or titles of the channels with other members.
+    pub channels: BTreeSet<String>,
+    /// Words such as "groups".
+    pub subjects: BTreeSet<&'static str>,
+}
+
+impl RestoredStore<'_> {
+    /// The writes that give the store the access of the `newest` data. A channel that those lack gets its members from the
+    /// last of the `earlier` records that has it. They come in the order of their times.
+    pub fn keep_access(self, earlier: &[AccessRecord], newest: &AccessRecord) -> Result<(WriteBatch, Differences)> {
+        let backup = &Overlay::new(self.kv);
+        let mut diverged = Vec::new();
+        for state in earlier.iter().map(AccessRecord::kv).chain([self.kv]) {
+            if !continues(state, newest.kv())? {
+                diverged.push(Overlay::new(state));
+            }
+        }
+
+        let mut differences = Differences { has_diverged: !diverged.is_empty(), ..Differences::default() };
+        let batch = self.change(|context| {
+            differences.subjects = families::take_access(context.store, &newest.store())?;
+            if Feature::AcknowledgementTimeouts.begins_between(newest.version, self.version) {
+                on_call::set_default_timeouts(context.store)?;
+            }
+            for record in earlier.iter().chain([newest]) {
+                differences.channels.extend(channels::take_members(context.store, &record.store())?);
+            }
+            differences.accounts = accounts::settle(context, backup, &newest.store(), &diverged)?;
+            Ok(())
+        })?;
+        Ok((batch, differences))
+    }
+
+    /// The writes that let the open alerts ring again, except for those that have `ended` since the backup.
+    pub fn resume_alerts(self, ended: &BTreeSet<AlertId>) -> Result<WriteBatch> {
+        self.change(|context| alerts::restore::resume(context, ended))
+    }
+
+    /// The store has no clients yet, so its events are dropped.
+    fn change(self, steps: impl FnOnce(&mut Context<'_, '_, '_>) -> Result<()>) -> Result<WriteBatch> {
+        let mut store = Overlay::new(self.kv);
+        steps(&mut Context {
+            store: &mut store,
+            messages: &mut NewMessages::default(),
+            hints: &mut Hints::default(),
+            events: &mut Vec::new(),
+            user: &UserName::operator(),
+            at: self.now,
+            wall: self.now,
+            version: self.version,
+            is_newest: false,
+        })?;
+        Ok(store.into_batch())
+    }
+}
+
+pub fn has_accounts(kv: &dyn ReadKv) -> Result<bool> {
+    crate::accounts::is_closed(&Overlay::new(kv))
+}
+
+/// The open alerts of the backup that the newer store has resolved.
+pub fn ended_alerts(backup: &dyn ReadKv, newer: &dyn ReadKv) -> Result<BTreeSet<AlertId>> {
+    alerts::restore::ended(&Overlay::new(backup), &Overlay::new(newer))
+}
+
+/// Whether both stores have an account or a channel that was created in the same microsecond. The id of the cluster
+/// cannot tell that, because each restore changes it.
+pub fn is_same_team(one: &dyn ReadKv, other: &dyn ReadKv) -> Result<bool> {
+    let (one, other) = (Overlay::new(one), Overlay::new(other));
+    // Each of these records begins with the time of its creation.
+    for range in [Family::Account.range(), Family::PublicChannel.range(), keys::titled_channels(None)] {
+        for (key, value) in one.pairs(&range)? {
+            if other.read(&key)? == Some(decode::<Timestamp>(&key, &value)?) {
+                return Ok(true);
+            }
+        }
+    }
+    Ok(false)
+}
+
+/// Whether the audit log of `newer` continues that of `older`. Otherwise the two have diverged after a restore.
+pub fn continues(older: &dyn ReadKv, newer: &dyn ReadKv) -> Result<bool> {
+    let (older, newer) = (Overlay::new(older), Overlay::new(newer));
+    let last: u64 = older.read(keys::LAST_AUDIT_NUMBER)?.unwrap_or_default();
+    let has_expired = newer.read::<u64>(keys::FIRST_AUDIT_NUMBER)?.is_some_and(|first| first > last);
+
+    let time_in = |store: &Overlay<'_>| store.read::<AuditEntry>(&keys::audit(last)).map(|entry| Some(entry?.at));
+    Ok(has_expired || time_in(&older)? == time_in(&newer)?)
+}
+
+/// The people of the backup who were erased after it.
+pub fn erased_since(backup: &dyn ReadKv, newer: &AccessRecord) -> Result<BTreeSet<UserName>> {
+    let backup = Overlay::new(backup);
+    let mut erased = BTreeSet::new();
+    for entry in newer.store().records::<AuditEntry>(&keys::audits(None))? {
+        if let AccountChange::Reported(Act::PersonErase { user }) = entry.change
+            && backup.read::<AuditEntry>(&keys::audit(entry.number))?.is_none_or(|known| known.at != entry.at)
+            && backup.has(&keys::account(&user))?
+        {
+            erased.insert(user);
+        }
+    }
+    Ok(erased)
+}
+
+#[cfg(test)]
+mod tests;

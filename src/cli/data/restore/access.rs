@@ -1,0 +1,147 @@
+//! Gives the restored data the access of the newer data, and tells the operator what that has changed.
+
+use super::erasures::erase;
+use super::installer::Installer;
+use crate::cli::common::CommandError;
+use crate::cli::common::terminal::{moment, safe};
+use lockstep_chat::UserName;
+use lockstep_chat::restoring::{self, AccessRecord, AccountDifference, Differences};
+use lockstep_parse::instants::instant;
+use lockstep_protocol::ids::Timestamp;
+use std::collections::BTreeSet;
+
+const NAMES_MAX: usize = 50;
+
+const ACCOUNT_TITLES: [(AccountDifference, &str); 7] = [
+    (AccountDifference::Removed, "removed"),
+    (AccountDifference::Added, "added"),
+    (AccountDifference::Enabled, "enabled again"),
+    (AccountDifference::BecameAdmin, "became an admin"),
+    (AccountDifference::LostAdmin, "no longer an admin"),
+    (AccountDifference::OtherPassword, "other password"),
+    (AccountDifference::Disputed, "disabled until `lockstep user reset`, because the two histories disagree on them"),
+];
+
+/// The access of the restored data.
+pub(super) struct Access {
+    /// The restore knows of removals up to this time.
+    pub known_until: Timestamp,
+    source: Source,
+    /// One line for each kind of change since the backup.
+    pub changes: Vec<String>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Source {
+    NoAccounts,
+    NoNewerData,
+    /// `--keep-access`.
+    ChosenBackup,
+    Newer,
+    /// The newer data come from an earlier restore, which has left out some changes of access.
+    Diverged,
+}
+
+impl Access {
+    /// `records` are those of the newer data, the oldest first.
+    pub fn decide(
+        installer: &mut Installer,
+        records: &[AccessRecord],
+        backup_at: Timestamp,
+        keeps_backup: bool,
+    ) -> Result<Self, CommandError> {
+        let Some((newest, earlier)) = records.split_last() else {
+            let source = match (restoring::has_accounts(installer.kv())?, keeps_backup) {
+                (false, _) => Source::NoAccounts,
+                (true, false) => Source::NoNewerData,
+                (true, true) => Source::ChosenBackup,
+            };
+            return Ok(Self { known_until: backup_at, source, changes: Vec::new() });
+        };
+
+        let erased = restoring::erased_since(installer.kv(), newest)?;
+        if keeps_backup {
+            let (_, differences) = installer.restored()?.keep_access(earlier, newest)?;
+            let mut changes = lines(&differences);
+            changes.extend(line("erased", &erased));
+            return Ok(Self { known_until: backup_at, source: Source::ChosenBackup, changes });
+        }
+
+        installer.follow(newest)?;
+        let (writes, differences) = installer.restored()?.keep_access(earlier, newest)?;
+        installer.change_store(writes)?;
+
+        let source = if differences.has_diverged { Source::Diverged } else { Source::Newer };
+        let mut changes = lines(&differences);
+        changes.extend(erase_again(installer, erased)?);
+        Ok(Self { known_until: newest.at.max(backup_at), source, changes })
+    }
+
+    /// The reasons to ask before the restore goes on.
+    pub fn doubts(&self) -> Vec<String> {
+        match self.source {
+            Source::NoAccounts | Source::ChosenBackup | Source::Newer => Vec::new(),
+            Source::NoNewerData => vec![format!(
+                "there are no newer data, so the restore knows of removals only up to the backup of {}. People who were \
+                 removed later get in again, and revoked tokens and replaced passwords work again",
+                self.until()
+            )],
+            Source::Diverged => {
+                let cause = "this machine's data come from an earlier restore, which has left out some changes of \
+                             access. Unless you restore with --keep-access, access stays as these data have it";
+                Vec::from_iter([cause.to_owned()].into_iter().chain(self.changes.clone()))
+            }
+        }
+    }
+
+    fn until(&self) -> String {
+        moment(&instant(self.known_until))
+    }
+
+    pub fn report(&self) -> Vec<String> {
+        let until = self.until();
+        let (title, list) = match self.source {
+            Source::NoAccounts => return Vec::new(),
+            Source::NoNewerData | Source::ChosenBackup => (
+                format!("Access is as it was at the backup of {until}. Repeat the removals since then that must hold."),
+                "These changes since the backup are undone:",
+            ),
+            Source::Newer | Source::Diverged => (
+                format!("Access is as it was at {until}. The restore knows of no removal after that time."),
+                "These changes since the backup stay. A restore with --keep-access would undo them:",
+            ),
+        };
+
+        let list = (!self.changes.is_empty()).then(|| list.to_owned());
+        Vec::from_iter([title].into_iter().chain(list).chain(self.changes.iter().map(|line| format!("  {line}"))))
+    }
+}
+
+fn erase_again(installer: &mut Installer, users: BTreeSet<UserName>) -> Result<Vec<String>, CommandError> {
+    let mut erased = Vec::new();
+    let mut lines = Vec::new();
+    for user in users {
+        match erase(installer, &user)? {
+            Ok(()) => erased.push(user),
+            Err(refusal) => lines.push(safe(&format!("NOT ERASED AGAIN: {user} ({refusal})"))),
+        }
+    }
+    lines.extend(line("erased", &erased));
+    Ok(lines)
+}
+
+fn lines(Differences { accounts, channels, subjects, .. }: &Differences) -> Vec<String> {
+    let of_accounts = ACCOUNT_TITLES.iter().filter_map(|(kind, title)| {
+        line(title, accounts.iter().filter(|(difference, _)| difference == kind).map(|(_, user)| user))
+    });
+    Vec::from_iter(of_accounts.chain(line("other members", channels)).chain(line("changed", subjects)))
+}
+
+fn line(title: &str, names: impl IntoIterator<Item = impl ToString>) -> Option<String> {
+    let mut names = Vec::from_iter(names.into_iter().map(|name| name.to_string()));
+    if names.len() > NAMES_MAX {
+        let more = names.split_off(NAMES_MAX).len();
+        names.push(format!("and {more} more"));
+    }
+    (!names.is_empty()).then(|| safe(&format!("{title}: {}", names.join(", "))))
+}
