@@ -264,11 +264,7 @@ pub fn client_api(handle: Arc<dyn GatewayHandle>, settings: &Settings, outgoing:
         url: settings.gateway_url(),
         machine_url: settings.machine_url(),
         file_limits: file_limits(settings),
-        rules: ChannelPolicy {
-            creates: settings.channels.create_on_post,
-            edits: settings.channels.edit,
-            invites_apps: settings.channels.invite_apps,
-        },
+        rules: ChannelPolicy { creates: settings.channels.create_on_post, edits: settings.channels.edit },
         exposure: exposure(settings),
         outgoing,
     };

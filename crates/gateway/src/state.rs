@@ -199,6 +199,4 @@ pub struct ChannelPolicy {
     pub creates: bool,
     /// Whether authors may edit and delete messages even if their names are not verified.
     pub edits: bool,
-    /// Whether a new app sees only the conversations that it is added to, unless the request says otherwise.
-    pub invites_apps: bool,
 }

@@ -3,7 +3,7 @@
 //! The last layer that has a key decides. Only that value is parsed, so a wrong value in an earlier layer does no harm.
 
 use super::forms::Form;
-use super::schema::Schema;
+use super::schema::{Schema, WRITTEN_BY_EARLIER_RELEASES};
 use super::tables::FileSettings;
 use super::toml_file::{self, RawValue};
 use super::{DEFAULT_TOML, Settings, SettingsError, paths, text};
@@ -39,7 +39,8 @@ impl Layers {
         let mut written: BTreeMap<_, _> = defaults.into_iter().map(|(key, value)| (key, (value, None))).collect();
         let name = file.map_or_else(|| "the settings".to_owned(), |path| path.display().to_string());
         if let Some(path) = file {
-            let values = read_file(path, &name)?;
+            let mut values = read_file(path, &name)?;
+            values.remove(WRITTEN_BY_EARLIER_RELEASES);
             values.iter().try_for_each(|(key, value)| schema.check(key, value, &name))?;
             let values = values.into_iter().filter(|(_, value)| *value != RawValue::Table);
             written.extend(values.map(|(key, value)| (key, (value, Some(name.clone())))));

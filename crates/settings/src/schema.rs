@@ -17,6 +17,9 @@ const DELETED: &[(&str, &str)] = &[(
      `gateway.forwarding_proxies` if they only send X-Forwarded-For",
 )];
 
+/// `lockstep serve` has written this key into the file of every server, and backups have it. It has no effect.
+pub(super) const WRITTEN_BY_EARLIER_RELEASES: &str = "channels.invite_apps";
+
 pub(super) struct Schema {
     forms: BTreeMap<String, Form>,
     /// Keys whose default is an empty text. They accept an empty text, whatever their form.

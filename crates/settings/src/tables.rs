@@ -184,8 +184,6 @@ pub struct ChannelSettings {
     pub create_on_post: bool,
     /// Whether this gateway allows edits and deletions by callers without a token, in an open cluster.
     pub edit: bool,
-    /// Whether a new app sees only the conversations that it is added to, unless its request says otherwise.
-    pub invite_apps: bool,
 }
 
 /// The `[files]` table: attachments of messages.

@@ -78,9 +78,7 @@ impl Plan {
         folder.require_empty()?;
         let Authority { certificate, key, .. } = Authority::new(&[])?;
         let secret = generate_secret()?;
-        let mut plan = Self::fresh(folder, Signer { certificate, key }, &secret, (1, None));
-        plan.changes.set("channels.invite_apps", true);
-        Ok(plan)
+        Ok(Self::fresh(folder, Signer { certificate, key }, &secret, (1, None)))
     }
 
     /// Takes the settings of another machine, with copies of their files.

@@ -60,12 +60,27 @@ fn method(ForeignRequest { api, variables, request, payload }: ForeignRequest<'_
     })
 }
 
+/// Each of these looks the message up before it writes anything.
+fn names_message_without_showing_it(method: &str) -> bool {
+    matches!(
+        method.split_once('.'),
+        Some(
+            ("reactions" | "pins" | "stars", "add" | "remove") | ("chat", "getPermalink") | ("assistant" | "agents", _)
+        )
+    )
+}
+
 async fn answer(asked: &SlackRequest<'_>, method: &str) -> Answer {
     match method {
         "chat.postEphemeral" => asked.post_ephemeral().await,
         "views.open" | "views.push" => asked.open_view(method == "views.push").await,
         "views.update" => asked.update_view().await,
-        _ => asked.answer(method).await,
+        _ => match asked.answer(method).await {
+            Err(refused) if refused.code == "missing_scope" && names_message_without_showing_it(method) => {
+                asked.for_app_without_reading_scope().await?.ok_or(refused)?.answer(method).await
+            }
+            answer => answer,
+        },
     }
 }
 

@@ -78,7 +78,8 @@ pub async fn open(
     let (me, caller, kind) = caller_of(api, ticket)?;
     let budget = admit(api, request, caller.client_key())?;
     let is_app = kind == Kind::App && is_of_app(api, &me, &caller).await?;
-    let wanted = Wanted { is_joined: false, channels: is_app.then(ChannelName::accounts).into_iter().collect() };
+    let channels = is_app.then(ChannelName::accounts).into_iter().collect();
+    let wanted = Wanted { is_joined: false, channels, is_session_only: is_app };
     let events = api.events.follow(caller.clone(), None, wanted, &budget).await?;
     let (response, writer, reader) = websocket::accept(request, body, api.limits.body_bytes_max, &budget)?;
     if is_app && let Some(client) = caller.client_key() {

@@ -1,15 +1,13 @@
 //! `lockstep app`: manages apps, for operators. An address that an operator gives may be private.
 
-use super::lookup::all_profiles;
 use super::lookup::parse_handle;
 use super::target::{Output, Target};
-use crate::cli::common::confirmation::{Confirmation, announce};
+use crate::cli::common::confirmation::Confirmation;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::requests::refusal;
 use crate::cli::common::terminal::{counted, field, moment, print};
 use crate::cli::common::{CommandError, block_on};
 use clap::{Args, Subcommand};
-use lockstep_chat::Reach;
 use lockstep_chat::{
     Action, AppChange, AppSecrets, ChangeApp, LimitApp, ReachChange, ReadAccess, ReadApps, ReadLeaving, SetReach,
     UserName,
@@ -18,17 +16,14 @@ use lockstep_console::output::complain;
 use lockstep_gateway::json::accounts::ReachJson;
 use lockstep_protocol::feed::Position;
 use lockstep_protocol::operation::Answer;
-use lockstep_slack::apps::admin::{described, is_limited};
+use lockstep_slack::apps::admin::described;
 use lockstep_slack::apps::app::{App as KnownApp, Credentials, NO_TOKEN};
-use lockstep_slack::apps::guests;
 use lockstep_slack::apps::manifest::Draft;
+use lockstep_slack::apps::rights::{AppRights, is_limited};
 use lockstep_slack::apps::settings::{Command, Settings};
 use serde_json::{Value, json};
 use std::path::PathBuf;
 use std::process::ExitCode;
-
-const GUESTS_WARNING: &str =
-    "Guests can use the app, and it may tell them of any public channel. Choose `--guests deny` or `--guests allow`.";
 
 #[derive(Debug, Args)]
 pub struct App {
@@ -96,12 +91,16 @@ struct Flags {
     /// Send no events, for an app that only has commands
     #[arg(long, conflicts_with = "event")]
     no_events: bool,
-    /// `invited` sees only the conversations that it is added to, and `team` also all public channels
+    /// `invited` sees only the conversations that it is added to, and `team` also all public channels [default for a new app: invited]
     #[arg(long, value_parser = ["invited", "team"])]
     reach: Option<String>,
-    /// Whether the app gets the messages, clicks and other events of guests. A new app does by default
+    /// Whether the app gets the messages, clicks and other events of guests [default for a new app: deny]
     #[arg(long, value_parser = ["allow", "deny"])]
     guests: Option<String>,
+    /// Whether the app may read the messages of its conversations [default for a new app: only if it asks for events with
+    /// messages, or if its manifest has a reading scope]
+    #[arg(long, value_parser = ["allow", "deny"])]
+    read_messages: Option<String>,
 }
 
 impl Flags {
@@ -136,8 +135,9 @@ impl Flags {
         self.reach.as_ref().map(|reach| if reach == "team" { ReachJson::Team } else { ReachJson::Invited })
     }
 
-    async fn store_guest_rule(&self, operator: &Operator, name: &UserName) -> Result<(), CommandError> {
-        Ok(guests::store(&operator.service(), name, self.guests.as_ref().map(|word| word == "allow")).await?)
+    fn rights(&self) -> AppRights {
+        let allows = |word: &Option<String>| word.as_ref().map(|word| word == "allow");
+        AppRights { serves_guests: allows(&self.guests), reads_messages: allows(&self.read_messages) }
     }
 
     /// An address that an admin has set stays as it is.
@@ -163,9 +163,7 @@ pub fn run(App { what, confirmation, target }: &App) -> Result<ExitCode, Command
     let (answer, lines) = block_on(async {
         let operator = &target.operator()?;
         match what {
-            AppCommand::Add { name, flags } => {
-                add(operator, name.as_deref(), flags, target.settings()?.channels.invite_apps).await
-            }
+            AppCommand::Add { name, flags } => add(operator, name.as_deref(), flags).await,
             AppCommand::List => {
                 let apps = operator.read(ReadApps::All).await?;
                 let all = Vec::from_iter(described(&operator.service(), apps).await?.iter().map(|app| json!(app)));
@@ -173,10 +171,12 @@ pub fn run(App { what, confirmation, target }: &App) -> Result<ExitCode, Command
             }
             AppCommand::Change { app, flags } => {
                 let (name, old) = app.find(operator).await?;
-                let settings = flags.draft(old)?.settings;
+                let draft = flags.draft(old)?;
+                let rights = flags.rights().for_change(&draft)?;
+                let settings = draft.settings;
                 let output =
                     change(operator, &name, AppChange::Set(settings.clone().stored(&name)?), "is changed").await?;
-                flags.store_guest_rule(operator, &name).await?;
+                rights.store(&operator.service(), &name).await?;
                 flags.allow_own_urls(operator, &name, &settings).await;
                 if let Some(reach) = flags.reach() {
                     let change = if reach == ReachJson::Team { ReachChange::Team } else { ReachChange::Invited };
@@ -222,25 +222,11 @@ async fn allow(operator: &Operator, name: &UserName, settings: &Settings) -> Res
     change(operator, name, AppChange::Allow(urls), &result).await
 }
 
-async fn admitted_guests(operator: &Operator) -> Result<Option<String>, CommandError> {
-    let all = all_profiles(operator).await?;
-    let guests =
-        all.iter().filter(|one| one.attributes.reach == Some(Reach::Guest) && !one.account.is_disabled).count();
-    Ok((guests > 0).then(|| format!("this opens the app to {}", counted(guests, "guest"))))
-}
-
-async fn add(operator: &Operator, name: Option<&str>, flags: &Flags, invites: bool) -> Result<Output, CommandError> {
+async fn add(operator: &Operator, name: Option<&str>, flags: &Flags) -> Result<Output, CommandError> {
     let draft = flags.draft(Settings::default())?;
-    let mut warnings = Vec::new();
-    let is_limited = is_limited(flags.reach(), invites, &mut warnings)?;
-    if !is_limited && flags.guests.is_none() {
-        warnings.push(GUESTS_WARNING.to_owned());
-    }
-    warnings.iter().for_each(|warning| complain(format_args!("lockstep: {warning}")));
     let name = draft.name(name)?;
-    if !is_limited && flags.guests.is_none() {
-        announce(admitted_guests(operator).await?.as_slice());
-    }
+    let rights = flags.rights().for_new_app(&draft)?;
+    let is_limited = is_limited(flags.reach(), operator.read(ReadAccess).await?.is_closed)?;
 
     let settings = draft.settings.clone().stored(&name)?;
     let position = match operator.ask(ReadAccess.into()).await? {
@@ -249,7 +235,7 @@ async fn add(operator: &Operator, name: Option<&str>, flags: &Flags, invites: bo
     };
     let output =
         with_secrets(operator, &name, |secrets| AppChange::Add { settings, secrets, position }, is_limited).await?;
-    flags.store_guest_rule(operator, &name).await?;
+    rights.store(&operator.service(), &name).await?;
     flags.allow_own_urls(operator, &name, &draft.settings).await;
     Ok(output)
 }
@@ -282,6 +268,7 @@ fn line(app: &Value) -> String {
         field(command, "command") + &address
     }));
     parts.extend((app["reach"] == "invited").then(|| "(only where invited)".to_owned()));
+    parts.extend((app["reads_messages"] == false).then(|| "(reads no messages)".to_owned()));
     parts.extend((app["guests"] == false).then(|| "(not for guests)".to_owned()));
     if app["active"] == false {
         parts.push(format!("STOPPED: {NO_TOKEN}"));

@@ -51,12 +51,6 @@ pub struct Arguments {
     confirmation: Confirmation,
 }
 
-impl From<TableError> for CommandError {
-    fn from(error: TableError) -> Self {
-        StorageError::from(error).into()
-    }
-}
-
 impl From<StorageError> for CommandError {
     fn from(error: StorageError) -> Self {
         Self::new(error.to_string())

@@ -59,7 +59,7 @@ fn a_channel_is_described_and_archived_while_others_watch() {
     open_details(&mut ada);
     picture(&mut ada, "details");
     webhook(&cluster, &["general"]);
-    operator(&cluster, &["app", "add", "deploy"]);
+    operator(&cluster, &["app", "add", "deploy", "--reach", "team"]);
     let add = r#"return fetch("/v1/channels/general/members", { method: "POST",
         headers: { "Content-Type": "application/json" }, body: '{"handle": "deploy"}' }).then((answer) => answer.status)"#;
     assert_eq!(ada.run(add), 201);

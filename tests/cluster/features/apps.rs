@@ -70,7 +70,8 @@ fn an_admin_creates_renews_and_removes_an_app() {
     ada.does("DELETE", "/v1/apps/deploy-bot", NONE);
     assert!(!works(&renewed));
     let trail = ada.does("GET", "/v1/audit", NONE);
-    assert_eq!([0, 1, 2].map(|n| text(&trail["entries"][n]["type"])), ["app_removed", "app_changed", "app_added"]);
+    let types = [0, 1, 2, 3].map(|n| text(&trail["entries"][n]["type"]));
+    assert_eq!(types, ["app_removed", "app_changed", "app_limited", "app_added"]);
     let manifest = json!({ "display_information": { "name": "Deploy Bot" } }).to_string();
     ada.does("POST", "/v1/apps", &json!({ "manifest": manifest }));
     assert_eq!(operator(&cluster, &["app", "list"])["apps"][0]["name"], "deploy-bot");
@@ -112,4 +113,52 @@ fn only_an_operator_allows_a_private_address_and_only_that_one() {
     let changed =
         ada.does("PUT", "/v1/apps/web", &json!({ "settings": { "url": url, "events_url": format!("{url}2") } }));
     assert!(text(&changed["warnings"][0]).contains("lockstep app allow web"));
+}
+
+#[test]
+fn a_new_app_gets_only_what_it_asks_for() {
+    let (cluster, tokens) = closed(SMALL_WITH_EDITS);
+    let ada = Person(&cluster, &tokens["admin"]);
+    let manifest = |scopes: &[&str]| {
+        let manifest =
+            json!({ "display_information": { "name": "bot" }, "oauth_config": { "scopes": { "bot": scopes } } });
+        json!({ "manifest": manifest.to_string() })
+    };
+    let made = ada.does("POST", "/v1/apps", &manifest(&["chat:write", "reactions:write", "users:read"]));
+    let rights = ["reach", "guests", "reads_messages"].map(|right| made["app"][right].clone());
+    assert_eq!(rights, [json!("invited"), json!(false), json!(false)]);
+
+    let bearer = format!("Bearer {}", text(&made["bot_token"]));
+    let channel = private_channel(&ada, &["bot"]);
+    let secret = ada.posts(&channel, &json!({ "text": "the secret plan" }));
+    let own = call(&cluster, &bearer, "chat.postMessage", json!({ "channel": channel, "text": "built" }))["ts"].take();
+    let slack = |method: &str, mut body: Value| {
+        body["channel"] = json!(channel);
+        send(&cluster, &bearer, method, &body).json
+    };
+    for (method, body) in [
+        ("chat.update", json!({ "ts": own, "text": "deployed" })),
+        ("chat.postMessage", json!({ "thread_ts": secret, "text": "noted" })),
+        ("reactions.add", json!({ "timestamp": secret, "name": "eyes" })),
+        ("chat.getPermalink", json!({ "message_ts": secret })),
+        ("conversations.info", json!({})),
+        ("conversations.members", json!({})),
+        ("users.conversations", json!({ "types": "private_channel" })),
+        ("users.list", json!({})),
+    ] {
+        let answer = slack(method, body);
+        assert!(answer["ok"] == true && !answer.to_string().contains("secret plan"), "{method}: {answer}");
+    }
+
+    for method in ["conversations.history", "conversations.replies", "reactions.get", "search.messages", "pins.list"] {
+        let answer = slack(method, json!({ "ts": secret, "timestamp": secret, "query": "plan" }));
+        assert_eq!(answer["error"], "missing_scope", "{method}: {answer}");
+    }
+    let bot = Person(&cluster, &bearer);
+    for path in [format!("/v1/channels/{channel}/messages"), format!("/v1/messages/{secret}"), "/v1/events".into()] {
+        assert_eq!(bot.asks("GET", &path, NONE).status, 403, "{path}");
+    }
+
+    ada.does("PUT", "/v1/apps/bot", &manifest(&["chat:write", "groups:history"]));
+    assert!(slack("conversations.history", json!({})).to_string().contains("the secret plan"));
 }

@@ -158,7 +158,6 @@ fn a_step_that_can_be_undone_or_only_ends_access_just_acts_and_still_takes_the_f
             "group change team --role guest",
             "become guests, and leave the public channels that no group gives them: lea",
         ),
-        ("app add other --reach team", "opens the app to"),
         ("set backups vault --new-key", "only the present recovery key"),
         ("auth second-factor required", "this signs out all people"),
     ] {

@@ -105,7 +105,7 @@ impl Listener {
     pub(super) async fn follow(mut self, since: &str) -> Result<Batches, ApiError> {
         let user = Some(self.user.as_str().to_owned().into());
         let caller = Caller { user, proof: Proof::Gateway, needs_origin_check: false };
-        let wanted = Wanted { is_joined: false, channels: [ChannelName::accounts()].into() };
+        let wanted = Wanted { channels: [ChannelName::accounts()].into(), ..Wanted::default() };
         let budget = self.api.memory.budget(ClientKey::User(self.user.clone()));
         let events = match self.api.events.follow(caller, None, wanted, &budget).await {
             Err(error) if error.is_unauthenticated() => return Ok(stream::empty().boxed_local()),

@@ -88,8 +88,11 @@ impl Filter {
             context.api.service.may_enter(&caller).await?;
         }
         let channels = if is_joined { BTreeSet::new() } else { self.keys(context, |_| false).await? };
-        let mut subscription =
-            context.api.events.follow(caller, last.or(self.after), Wanted { is_joined, channels }, budget).await?;
+        let mut subscription = context
+            .api
+            .events
+            .follow(caller, last.or(self.after), Wanted { is_joined, channels, ..Wanted::default() }, budget)
+            .await?;
         if is_joined {
             subscription.name_channels(self.keys(context, |name| subscription.has_joined(name)).await?);
         }

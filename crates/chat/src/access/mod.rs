@@ -58,6 +58,11 @@ impl<'s> Authorizer<'s> {
         })
     }
 
+    pub(crate) fn is_program(&mut self, proof: Proof) -> Result<bool> {
+        let Proof::Token(hash) = proof else { return Ok(false) };
+        Ok(self.token(hash)?.is_some_and(|token| matches!(token.kind, TokenKind::Program { .. })))
+    }
+
     /// The terms of the caller's grant, if the caller is an assistant. It is refused if the grant does not hold now.
     /// `check` does not look at the conversations, so its callers must.
     pub(crate) fn terms(&mut self, proof: Proof) -> Result<Option<GrantTerms>, Failure> {

@@ -53,6 +53,8 @@ crate::types::attributes::attributes! {
     BrowserLanguage(browser_language: Label),
     /// Set on an app's bot. The app then gets no events and no interactions from guests.
     RefusesGuests(refuses_guests: bool),
+    /// Set on the bot of an app without a reading scope (`ops/reading.rs`).
+    ReadsNoMessages(reads_no_messages: ()) since 14,
 }
 
 /// Quiet hours that replace `QuietHours` on single days of the week.
@@ -91,7 +93,7 @@ pub(crate) struct Rules {
 impl AccountAttribute {
     pub(crate) fn rules(&self) -> Rules {
         match self {
-            Self::Kind(_) | Self::Reach(_) | Self::EndsAt(_) | Self::RefusesGuests(_) => {
+            Self::Kind(_) | Self::Reach(_) | Self::EndsAt(_) | Self::RefusesGuests(_) | Self::ReadsNoMessages(_) => {
                 Rules { needs_admin: true, is_public: true }
             }
             Self::SignedOnAt(_) => Rules { needs_admin: true, is_public: false },
@@ -115,9 +117,9 @@ impl AccountAttribute {
         self.rules().needs_admin || matches!(self, Self::Email(_) | Self::NewEmail(_))
     }
 
-    /// No profile shows `RefusesGuests`. Its event would be a failed delivery for a new app, which does not run yet.
+    /// No profile shows the rights of an app. Their event would be a failed delivery for a new app, which does not run yet.
     fn is_announced(&self) -> bool {
-        self.rules().is_public && !matches!(self, Self::RefusesGuests(_))
+        self.rules().is_public && !matches!(self, Self::RefusesGuests(_) | Self::ReadsNoMessages(_))
     }
 
     /// Whether the attribute changes together with other records, so that `SetAccountAttribute` must not set it.

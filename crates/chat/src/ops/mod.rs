@@ -12,6 +12,7 @@ mod enrich;
 mod fire;
 mod growth;
 pub(crate) mod outcome;
+mod reading;
 mod rules;
 mod timed;
 
@@ -144,6 +145,11 @@ macro_rules! operations {
             /// The bytes that count towards the size limit of a batch.
             pub fn weight(&self) -> usize {
                 self.text_bytes() + match self { $(Self::$operation(_) => <$operation as Operation>::Output::WEIGHT),* }
+            }
+
+            /// Whether the caller gets a message that was stored before.
+            fn returns_stored_message(&self) -> bool {
+                match self { $(Self::$operation(_) => <$operation as Operation>::Output::WEIGHT > 0),* }
             }
 
             /// Whether the operation may revoke the caller's own token.

@@ -31,6 +31,7 @@ impl Authorizer<'_> {
     /// Checks the caller's permission for an operation. The log has no proofs, so this runs only before the log.
     pub fn check_action(&mut self, (user, proof): (&UserName, Proof), action: &Action) -> Result<(), Failure> {
         self.check((user, proof), action.right())?;
+        self.check_reading_write((user, proof), action)?;
         // A gateway sends a scheduled message with the operator's proof.
         if matches!(action, Action::RichPost(rich) if rich.ticket().is_some()) {
             ends::require_access(self.store, user)?;

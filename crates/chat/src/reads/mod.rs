@@ -460,6 +460,7 @@ pub fn query(kv: &dyn ReadKv, query: &Query) -> Result<Found, Failure> {
         let anybody = UserName::anonymous();
         let caller = caller.map_or((&anybody, Proof::Claimed), |caller| (&caller.user, caller.proof));
         authorizer.check(caller, right)?;
+        authorizer.check_reading(caller, query)?;
     }
 
     let answer = |reader: Reader<'_>| -> Result<Found, Failure> {

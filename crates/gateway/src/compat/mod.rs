@@ -7,13 +7,21 @@ mod v13;
 
 use crate::error::ServiceError;
 use crate::service::ClientService;
-use lockstep_chat::TypedRead;
+use lockstep_chat::{SetAccountAttribute, TypedRead};
 use lockstep_protocol::operation::OperationError;
 
 /// A read whose data the previous cluster version cannot have.
 pub trait EmptyBefore {}
 
 impl ClientService {
+    /// For a limit that the previous cluster version does not know, and so does not enforce.
+    pub async fn write_as_operator_if_known(&self, write: SetAccountAttribute) -> Result<(), ServiceError> {
+        match self.write_as_operator(write).await {
+            Err(ServiceError::Operation(OperationError::UpgradeUnfinished)) => Ok(()),
+            result => result.map(drop),
+        }
+    }
+
     pub async fn read_or_empty<R>(&self, read: R) -> Result<R::Answer, ServiceError>
     where
         R: TypedRead<Answer: Default> + EmptyBefore,

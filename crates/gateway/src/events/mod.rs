@@ -151,7 +151,7 @@ impl Events {
         loop {
             let through = self.0.state().buffer.through();
             if let Some(through) = through {
-                let joined = self.0.authorize(&caller, through.index).await?;
+                let joined = self.0.authorize(&caller, through.index, wanted.is_session_only).await?;
                 // The primary is often ahead of the buffer, and so is the position of a page that has just opened.
                 let checked = through.index.max(joined.as_of());
                 let scope = Scope::new(wanted, joined);
@@ -199,10 +199,10 @@ impl Shared {
     }
 
     /// Like `authorize`, but retries until a primary answers. None if the caller may no longer read.
-    async fn check(&self, caller: &Caller<'_>, entry: Index) -> Option<Joined> {
+    async fn check(&self, caller: &Caller<'_>, entry: Index, is_session_only: bool) -> Option<Joined> {
         let mut pause = RETRY;
         loop {
-            match self.authorize(caller, entry).await {
+            match self.authorize(caller, entry, is_session_only).await {
                 Ok(joined) => return Some(joined),
                 Err(error) if error.status().is_client_error() => return None,
                 Err(_) => sleep(pause).await,
@@ -212,20 +212,25 @@ impl Shared {
     }
 
     /// Runs `check` in a task that ends with the receiver.
-    fn start_check(self: Arc<Self>, caller: Caller<'static>, entry: Index) -> oneshot::Receiver<Option<Joined>> {
+    fn start_check(
+        self: Arc<Self>,
+        caller: Caller<'static>,
+        entry: Index,
+        is_session_only: bool,
+    ) -> oneshot::Receiver<Option<Joined>> {
         let (mut tell, checked) = oneshot::channel();
         actix_rt::spawn(async move {
             tokio::select! {
                 () = tell.closed() => {}
-                joined = self.check(&caller, entry) => drop(tell.send(joined)),
+                joined = self.check(&caller, entry, is_session_only) => drop(tell.send(joined)),
             }
         });
         checked
     }
 
     /// Checks that the caller may still read after `entry`, and returns the caller's conversations.
-    async fn authorize(&self, caller: &Caller<'_>, entry: Index) -> Result<Joined, ApiError> {
-        if caller.proof == Proof::Claimed {
+    async fn authorize(&self, caller: &Caller<'_>, entry: Index, is_session_only: bool) -> Result<Joined, ApiError> {
+        if caller.proof == Proof::Claimed || is_session_only {
             self.ask(caller.attach_or_anonymous(ReadAccess)?, entry).await?;
             return Ok(Joined::default());
         }

@@ -16,6 +16,8 @@ pub struct Wanted {
     /// The user's conversations and inbox, in addition to `channels`.
     pub is_joined: bool,
     pub channels: BTreeSet<ChannelName>,
+    /// The client shows no event, and only waits for the end of its token. So that token need not read messages.
+    pub is_session_only: bool,
 }
 
 /// The conversations of a user after one entry.
@@ -69,6 +71,10 @@ pub(super) struct Scope {
 }
 
 impl Scope {
+    pub(super) fn is_session_only(&self) -> bool {
+        self.wanted.is_session_only
+    }
+
     pub(super) fn new(wanted: Wanted, joined: Joined) -> Self {
         Self { wanted, joined, named_people: None, former_guests: BTreeSet::new(), has_changed: true }
     }

@@ -279,7 +279,9 @@ impl Subscription {
     async fn recheck_access(&mut self, entry: Index, items: &mut Vec<StreamItem>) -> bool {
         let shared = &self.slot.shared;
         let caller = &self.caller;
-        let checked = self.checked.get_or_insert_with(|| shared.clone().start_check(caller.clone(), entry));
+        let checked = self
+            .checked
+            .get_or_insert_with(|| shared.clone().start_check(caller.clone(), entry, self.scope.is_session_only()));
         let joined = checked.await.unwrap_or_default();
         self.checked = None;
         match joined {
@@ -310,8 +312,9 @@ impl Subscription {
                 self.account_changes = changes;
                 return true;
             };
-            let (entry, check) =
-                self.allowed.get_or_insert_with(|| (entry, shared.clone().start_check(caller.clone(), entry)));
+            let (entry, check) = self.allowed.get_or_insert_with(|| {
+                (entry, shared.clone().start_check(caller.clone(), entry, self.scope.is_session_only()))
+            });
             let entry = *entry;
             let joined = check.await.unwrap_or_default();
             self.allowed = None;

@@ -118,6 +118,7 @@ impl From<&AccountAttributes> for AttributesJson {
             ends_at,
             signed_on_at: _,
             refuses_guests: _,
+            reads_no_messages: _,
             status_until,
             title,
             time_zone,

@@ -30,7 +30,7 @@ fn with_controls_escaped(json: &str) -> String {
 }
 
 /// The parameters by name. Numbers and booleans are strings, as in a form.
-#[derive(Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Parameters(pub Map<String, Value>);
 
 impl Parameters {

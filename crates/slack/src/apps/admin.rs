@@ -1,9 +1,9 @@
 //! The endpoints with which admins manage apps. The gateway reads apps as the operator, so each endpoint checks its caller.
 
 use super::app::{App, Credentials, NO_TOKEN, not_found};
-use super::guests;
 use super::manifest::Draft;
 use super::request_url;
+use super::rights::{AppRights, is_limited};
 use super::settings::Settings;
 use actix_web::http::{Method, StatusCode};
 use futures_util::future::join_all;
@@ -88,6 +88,8 @@ pub struct AppJson {
     reach: Option<ReachJson>,
     /// False if it gets no events and no interactions of guests.
     guests: bool,
+    /// False if it may not read the messages of other people, apart from its mentions.
+    reads_messages: bool,
     /// Its open sockets, at all gateways.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = usize, required)]
@@ -110,6 +112,7 @@ impl From<StoredApp> for AppJson {
             sockets: None,
             reach: None,
             guests: true,
+            reads_messages: true,
             trouble: progress.trouble.map(|trouble| AppTrouble { at: Instant(trouble.at), cause: trouble.cause }),
             gap_at: progress.gap_at.map(Instant),
             given_up: progress.given_up.map(|(count, last)| GivenUpEvents {
@@ -136,7 +139,8 @@ pub async fn described(service: &ClientService, apps: Vec<StoredApp>) -> Result<
         let bot = bots.iter().find(|bot| bot.profile.account.user == app.record.name);
         let attributes = bot.map(|bot| bot.profile.attributes.clone()).unwrap_or_default();
         let reach = Some(attributes.reach.unwrap_or_default().into());
-        AppJson { reach, guests: attributes.serves_guests(), ..app.into() }
+        let reads_messages = attributes.reads_no_messages.is_none();
+        AppJson { reach, guests: attributes.serves_guests(), reads_messages, ..app.into() }
     };
     Ok(apps.into_iter().map(json).collect())
 }
@@ -172,10 +176,13 @@ pub(super) struct AppDraft {
     /// The text of a Slack app manifest, in JSON or YAML. It takes the place of `settings`.
     manifest: Option<String>,
     settings: Option<Settings>,
-    /// Only for a new app: `invited` or `team`. The default is the gateway's setting `channels.invite_apps`.
+    /// Only for a new app: `invited` or `team`. The default is `invited`.
     reach: Option<ReachJson>,
-    /// False keeps guests from the app. Without it, a new app serves them, and a known one keeps its choice.
+    /// Whether guests can use the app. Without it, a new app keeps them out, and a known one keeps its choice.
     guests: Option<bool>,
+    /// Whether the app may read the messages of its conversations. By default, it may if it asks for events with messages, or
+    /// if its manifest has a reading scope. With neither of these nor a manifest, a known app keeps its right.
+    reads_messages: Option<bool>,
     /// The caller's own password. Only a browser's session needs it.
     password: Option<String>,
 }
@@ -185,6 +192,10 @@ impl JsonBody for AppDraft {
 }
 
 impl AppDraft {
+    fn rights(&self) -> AppRights {
+        AppRights { serves_guests: self.guests, reads_messages: self.reads_messages }
+    }
+
     fn read(&mut self) -> Result<Draft, Invalid> {
         match (&self.manifest, self.settings.take()) {
             (Some(text), None) => Draft::of_manifest(text),
@@ -218,12 +229,12 @@ async fn change(
     context: &Context<'_>,
     name: UserName,
     (change, is_limited): (AppChange, bool),
-    guests: Option<bool>,
+    rights: AppRights,
     mut warnings: Vec<String>,
 ) -> Result<ChangedApp, ApiError> {
     let change = ChangeApp { name: name.clone(), change: change.into() };
     if is_limited { context.write(LimitApp { change: change.into() }).await } else { context.write(change).await }?;
-    guests::store(&context.api.service, &name, guests).await?;
+    rights.store(&context.api.service, &name).await?;
 
     let stored = find(context, &name).await?;
     let app = App::from(stored.record.clone());
@@ -239,32 +250,18 @@ async fn change_with_secrets(
     context: &Context<'_>,
     name: UserName,
     make: impl FnOnce(AppSecrets) -> (AppChange, bool),
-    guests: Option<bool>,
+    rights: AppRights,
     warnings: Vec<String>,
 ) -> Result<CreatedApp, ApiError> {
     let (credentials, secrets) = Credentials::generate(&context.api.url)?;
     let token = secrets.token;
-    let changed = change(context, name, make(secrets), guests, warnings).await?;
+    let changed = change(context, name, make(secrets), rights, warnings).await?;
     if !is_stored(context, token).await {
         let cause =
             "this request has taken effect, but its secrets cannot be shown again; make new secrets for the app";
         return Err(ApiError::Interaction(Code::AppConflict, cause.to_owned()));
     }
     Ok(CreatedApp { changed, credentials })
-}
-
-/// Whether a new app sees only the conversations that it is added to.
-pub fn is_limited(reach: Option<ReachJson>, by_default: bool, warnings: &mut Vec<String>) -> Result<bool, Invalid> {
-    match reach {
-        Some(ReachJson::Guest) => Err(Invalid::new("reach", "is `invited` or `team` for an app")),
-        Some(reach) => Ok(reach == ReachJson::Invited),
-        None => {
-            let warning =
-                "The app hears all public channels. With the reach `invited`, it hears only those that it is added to.";
-            warnings.extend((!by_default).then(|| warning.to_owned()));
-            Ok(by_default)
-        }
-    }
 }
 
 impl Endpoint for Create {
@@ -279,14 +276,14 @@ impl Endpoint for Create {
         context.require_admin().await?;
         let receipt = context.receipt().ok_or(ApiError::Internal("a read has no receipt"))?;
         let position = Position::after_entry(receipt.view, receipt.index).to_string();
-        let mut draft =
-            if body.manifest.is_none() && body.settings.is_none() { Draft::default() } else { body.read()? };
+        let draft = if body.manifest.is_none() && body.settings.is_none() { Draft::default() } else { body.read()? };
         let name = draft.name(body.name.as_deref())?;
+        let rights = body.rights().for_new_app(&draft)?;
         let settings = draft.settings.stored(&name)?;
-        let is_limited = is_limited(body.reach, context.api.rules.invites_apps, &mut draft.warnings)?;
+        let is_limited = is_limited(body.reach, context.api.service.refresh_is_closed().await)?;
         confirm(context, body.password).await?;
         let add = |secrets| (AppChange::Add { settings, secrets, position }, is_limited);
-        Reply::of(&change_with_secrets(context, name, add, body.guests, draft.warnings).await?)
+        Reply::of(&change_with_secrets(context, name, add, rights, draft.warnings).await?)
     }
 }
 
@@ -305,9 +302,10 @@ impl Endpoint for Change {
             return Err(Invalid::new("reach", "is only for a new app; use PUT /v1/users/{handle}/access").into());
         }
         let draft = body.read()?;
+        let rights = body.rights().for_change(&draft)?;
         let settings = draft.settings.stored(&self.app)?;
         confirm(context, body.password).await?;
-        Reply::of(&change(context, self.app, (AppChange::Set(settings), false), body.guests, draft.warnings).await?)
+        Reply::of(&change(context, self.app, (AppChange::Set(settings), false), rights, draft.warnings).await?)
     }
 }
 
@@ -332,8 +330,14 @@ impl Endpoint for Renew {
         context.require_admin().await?;
         confirm(context, body.and_then(|body| body.password)).await?;
         Reply::of(
-            &change_with_secrets(context, self.app, |secrets| (AppChange::Renew(secrets), false), None, Vec::new())
-                .await?,
+            &change_with_secrets(
+                context,
+                self.app,
+                |secrets| (AppChange::Renew(secrets), false),
+                AppRights::default(),
+                Vec::new(),
+            )
+            .await?,
         )
     }
 }

@@ -1,5 +1,6 @@
 //! Reads Slack's app manifest, in JSON or YAML.
 
+use super::rights::is_reading_scope;
 use super::settings::{BYTES_MAX, Command, Settings, Shortcut, ShortcutKind};
 use lockstep_chat::{Invalid, UserName};
 use serde::Deserialize;
@@ -14,7 +15,22 @@ struct Manifest {
     features: Features,
     #[serde(default)]
     settings: Connection,
+    #[serde(default)]
+    oauth_config: OAuth,
     functions: Option<IgnoredAny>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct OAuth {
+    scopes: Scopes,
+}
+
+/// An app has no token of a user, so only the bot's scopes count.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Scopes {
+    bot: Vec<String>,
 }
 
 #[derive(Deserialize)]
@@ -111,6 +127,8 @@ pub struct Draft {
     /// The bot's name in a manifest.
     pub bot_name: Option<String>,
     pub settings: Settings,
+    /// `None` without a manifest.
+    pub has_reading_scope: Option<bool>,
     /// The parts of a manifest that have no effect.
     pub warnings: Vec<String>,
 }
@@ -184,6 +202,7 @@ impl Draft {
             |cause| Invalid::new("manifest", format!("this is no Slack app manifest in JSON or YAML: {cause}"));
         let manifest = parse(text.trim_start_matches('\u{feff}')).map_err(unreadable)?;
         let warnings = manifest.warnings();
+        let has_reading_scope = Some(manifest.oauth_config.scopes.bot.iter().any(|scope| is_reading_scope(scope)));
         let Manifest { display_information: display, features, settings: connection, .. } = manifest;
         let mut settings = Settings {
             title: display.name,
@@ -201,7 +220,7 @@ impl Draft {
             settings.set_url(None);
         }
         settings.url = first;
-        Ok(Self { bot_name: features.bot_user.map(|bot| bot.display_name), settings, warnings })
+        Ok(Self { bot_name: features.bot_user.map(|bot| bot.display_name), settings, has_reading_scope, warnings })
     }
 
     /// The chosen name, or else one that is made from the bot's name or the title.

@@ -1,16 +1,16 @@
 //! Apps: bots with commands, buttons and views, whose events wait for them. `docs/internals/apps.md` has the design.
 //!
-//! Reading order: `settings`, `manifest` and `app` (what an app is), `admin` (its endpoints), `request_url` and `socket` (the
+//! Reading order: `settings`, `manifest`, `rights` and `app` (what an app is), `admin` (its endpoints), `request_url` and `socket` (the
 //! two ways to it), `delivery` (events), `interactions` (people).
 
 pub mod admin;
 pub mod app;
 pub(crate) mod delivery;
-pub mod guests;
 mod interactions;
 pub mod manifest;
 mod outbox;
 mod request_url;
+pub mod rights;
 pub mod settings;
 pub(crate) mod socket;
 pub(crate) mod unacknowledged;

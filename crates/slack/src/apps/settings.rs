@@ -106,6 +106,12 @@ impl Settings {
         self.events.as_ref().is_none_or(|all| all.iter().any(|name| name == kind || name == narrow))
     }
 
+    /// Whether one of its events has the text of a message that does not mention the app.
+    pub(super) fn wants_messages(&self) -> bool {
+        let has_text = |name: &String| ["message", "pin_", "star_"].iter().any(|kind| name.starts_with(kind));
+        self.events.as_ref().is_none_or(|names| names.iter().any(has_text))
+    }
+
     /// Names the events that will never come. They are no error, because Slack has many more events.
     pub fn warning(&self) -> Option<String> {
         let is_unknown = |name: &&String| EVENTS.split(' ').all(|known| known != *name);

@@ -6,7 +6,7 @@ use super::view::{self, View};
 use actix_web::HttpRequest;
 use lockstep_chat::{
     By, Caller as QueryCaller, ChannelName, MessagePage, NotedMessage, Proof, ReadChannel, ReadMessage, Referred,
-    Refusal, TypedRead, TypedWrite, UserName, is_deleted, slack,
+    Refusal, Scope, TokenKind, TypedRead, TypedWrite, UserName, is_deleted, slack,
 };
 use lockstep_gateway::auth::secrets::{self, TOKEN_PREFIX};
 use lockstep_gateway::error::ServiceError;
@@ -25,6 +25,7 @@ use std::borrow::Cow;
 /// The prefix of pseudo-tokens in an open cluster. `open-ada` claims to be ada, without a proof.
 const OPEN: &str = "open";
 
+#[derive(Clone)]
 pub struct SlackRequest<'a> {
     pub api: &'a ClientApi,
     pub parameters: Parameters,
@@ -90,6 +91,15 @@ impl<'a> SlackRequest<'a> {
         let host = single(request.headers(), "Host")?.map(str::to_owned);
         let budget = caller::admit(api, request, caller.client_key())?;
         Ok(Self { api, parameters, caller, me, key: key.map(str::to_owned), host, budget })
+    }
+
+    /// The same request with the gateway's word instead of the token. `None` for a token with a narrower scope than `all`,
+    /// which is refused for another reason than the reading of messages.
+    pub async fn for_app_without_reading_scope(&self) -> Result<Option<Self>, SlackError> {
+        let Proof::Token(hash) = self.caller.proof else { return Ok(None) };
+        let kind = self.api.service.valid_token(hash).await?.kind;
+        let caller = Caller { proof: Proof::Gateway, ..self.caller.clone() };
+        Ok(matches!(kind, TokenKind::Program { scope: Scope::All, .. }).then(|| Self { caller, ..self.clone() }))
     }
 
     pub(super) fn query_caller(&self) -> QueryCaller {

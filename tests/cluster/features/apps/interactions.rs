@@ -328,5 +328,5 @@ fn an_app_that_refuses_guests_gets_neither_their_clicks_nor_their_messages() {
     assert!(!team.app.texts_through("last").concat().contains("unheard"));
 
     assert_eq!(ada.does("PUT", "/v1/apps/bot", &json!({ "settings": {} }))["app"]["guests"], false);
-    assert_eq!(ada.does("POST", "/v1/apps", &json!({ "name": "other", "guests": false }))["app"]["guests"], false);
+    assert_eq!(ada.does("POST", "/v1/apps", &json!({ "name": "other" }))["app"]["guests"], false);
 }

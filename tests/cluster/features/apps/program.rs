@@ -45,12 +45,15 @@ pub struct Program {
 }
 
 impl Program {
-    /// Its command is its name.
+    /// Its command is its name. It serves guests, and hears all public channels unless `flags` name a reach.
     pub fn add(cluster: &Cluster, name: &str, flags: &[&str]) -> Self {
         let path = cluster.path("manifest.yml");
         std::fs::write(&path, MANIFEST.replace("/Deploy", name)).expect("written");
-        let made =
-            operator(cluster, &[&["app", "add", name, "--manifest", path.to_str().expect("a path")], flags].concat());
+        let mut arguments = vec!["app", "add", name, "--manifest", path.to_str().expect("a path"), "--guests", "allow"];
+        if !flags.contains(&"--reach") {
+            arguments.extend(["--reach", "team"]);
+        }
+        let made = operator(cluster, &[&arguments, flags].concat());
         let (bearer, secret) =
             (format!("Bearer {}", text(&made["bot_token"])), text(&made["signing_secret"]).to_owned());
         Self { bearer, secret, state: Arc::default() }

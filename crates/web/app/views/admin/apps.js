@@ -21,9 +21,9 @@ import { AdminTable, column, Lead } from "./parts.js";
 function NewApp({ close, onCreated }) {
   const [hasManifest, setHasManifest] = useState(true);
   const [seesAll, setSeesAll] = useState(false);
-  const send = async (/** @type {Record<string, string>} */ { name, title, manifest, reach, noGuests }) => {
+  const send = async (/** @type {Record<string, string>} */ { name, title, manifest, reach }) => {
     const body = { name: name.trim() || undefined, reach, ...hasManifest ? { manifest } : { settings: { title } } };
-    const answer = await askAsAdmin("POST", "/v1/apps", noGuests ? { ...body, guests: false } : body);
+    const answer = await askAsAdmin("POST", "/v1/apps", body);
     if (answer.status !== 201) return answer;
     onCreated();
     go(`/admin/apps/${encodeURIComponent(answer.body.app.name)}`);
@@ -63,8 +63,6 @@ function NewApp({ close, onCreated }) {
         onChange: () => setSeesAll(true),
       }),
     ),
-    seesAll &&
-      h(Check, { name: "noGuests", value: "on", label: t("Keep guests from the app"), defaultChecked: true }),
   );
 }
 
