@@ -36,6 +36,7 @@ answer is no. Without a terminal, as in a script or in `ssh HOST COMMAND`, it ch
 | `retain`, `import undo`, `app renew` | if it deletes messages |
 | `import` | if an existing channel would delete imported messages, or show its messages to guests |
 | `group remove`, `emoji remove`, `demo --fresh` | if it deletes a list of members, a picture, or an earlier demo |
+| `user confirm --new` | if it removes a suspended account |
 | `set scim` | if it ends a token |
 | `set allowed-hosts` | if the new list lacks a host of the present one |
 | `set backups` | if it keeps fewer months, or the address has the backups of another team |

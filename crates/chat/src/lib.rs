@@ -20,7 +20,7 @@
 //!    [`emoji`], [`assistants`], [`on_call`], [`bookmarks`].
 //! 3. The parts of a message: [`files`], [`reactions`], [`stars`], [`threads`], [`polls`].
 //! 4. Features that find something: [`inbox`], [`notifications`], [`unread`], [`search`], [`directory`], [`drafts`], [`sidebar`].
-//! 5. Whole messages: [`previews`], [`calls`], [`alerts`], [`messages`], [`code_hosts`], [`later`], [`imports`], [`retention`], [`erasure`].
+//! 5. Whole messages: [`previews`], [`calls`], [`alerts`], [`messages`], [`code_hosts`], [`later`], [`suspensions`], [`imports`], [`retention`], [`erasure`].
 //!    [`changes`] reads the lists of several features at once.
 //! 6. The numbered lists, and their users: [`ops`], [`reads`], [`mod@recall`], [`export`], [`restoring`], [`events`].
 //! 7. The frozen rules by which old log entries apply: `replay`.
@@ -80,6 +80,7 @@ pub mod search;
 pub mod sidebar;
 pub mod sign_in;
 pub mod stars;
+pub mod suspensions;
 pub mod table;
 pub mod team;
 #[cfg(test)]

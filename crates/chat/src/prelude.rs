@@ -6,6 +6,7 @@ pub use crate::accounts::grants::{AssistantPolicy, GRANTED_MAX, Grant, GrantTerm
 pub use crate::accounts::join_link::JoinLink;
 pub use crate::accounts::pictures::{PICTURE_BYTES_MAX, Picture};
 pub use crate::accounts::reads::AccountPage;
+pub use crate::accounts::suspension::{SuspendedToken, SuspensionReason, TokenCause};
 pub use crate::accounts::{Account, Token, UserChange};
 pub use crate::alerts::records::*;
 pub use crate::apps::late::{LateChanges, LateEvent};

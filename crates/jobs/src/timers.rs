@@ -45,7 +45,7 @@ enum Queue {
 /// The due timers that one round fires.
 #[derive(Default)]
 struct Round {
-    /// Of guests' access, of grants, and of sessions.
+    /// Of guests' access, of suspensions, of grants, and of sessions.
     ends: Vec<Timer>,
     queues: BTreeMap<Queue, VecDeque<Timer>>,
 }
@@ -53,7 +53,12 @@ struct Round {
 impl Round {
     fn add(&mut self, timer: Timer) {
         let queue = match &timer.task {
-            Task::EndAccess(_) | Task::EndGrant(..) | Task::EndSession(..) | Task::DestroyWithheld(_) => {
+            Task::EndAccess(_)
+            | Task::EndGrant(..)
+            | Task::EndSession(..)
+            | Task::DestroyWithheld(_)
+            | Task::EndSuspension(_)
+            | Task::EndWait(_) => {
                 return self.ends.push(timer);
             }
             Task::Send(user, _) => Queue::Messages(user.clone()),
@@ -123,7 +128,13 @@ async fn fire(api: &ClientApi, timer: Timer, now: Timestamp) -> Result<(), Servi
     };
 
     let user = match &timer.task {
-        Task::EndAccess(_) | Task::EndGrant(..) | Task::EndSession(..) | Task::DestroyWithheld(_) | Task::Tell(..) => {
+        Task::EndAccess(_)
+        | Task::EndGrant(..)
+        | Task::EndSession(..)
+        | Task::DestroyWithheld(_)
+        | Task::EndSuspension(_)
+        | Task::EndWait(_)
+        | Task::Tell(..) => {
             let ending = pin!(once());
             return Wall::Job.around(ending).await.unwrap_or(PANICKED);
         }

@@ -100,6 +100,7 @@ impl Alerts {
         self.at = logged.at;
         self.wall = wall.unwrap_or(logged.at);
         self.accounts.version = version;
+        self.accounts.wall = self.wall;
 
         let outcome_of = |id: Option<AlertId>| id.map_or(Outcome::Aborted, |id| Outcome::Done(id.0));
         let agrees = match action {

@@ -331,4 +331,10 @@ draws! { d;
     SilenceAlerts = chat::SilenceAlerts,
     BringBack { user: d.person_of_a_wrong_run()? },
     ResetStolen = chat::ResetStolen(chat::CreatePasswordLink { user: d.user(), link: d.hash().into() }),
+    ResetStolenSince {
+        link: chat::CreatePasswordLink { user: d.user(), link: d.hash().into() }.into(),
+        since: d.pick(&[chat::Timestamp(0), d.time()]),
+    },
+    AwaitConfirmation { visitor: d.visitor_with_a_leavers_address()?.into() },
+    ConfirmPerson { user: d.person_of_a_wrong_run()?, is_same_person: d.bool() },
 }

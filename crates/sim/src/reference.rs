@@ -116,11 +116,12 @@ impl Reference {
 
     fn record(&mut self, logged: &LoggedOperation, is_done: bool) -> Checked {
         let user = &logged.operation.owner.user;
-        let (action, _) = logged.operation.action.untimed();
+        let (action, wall) = logged.operation.action.untimed();
         if is_done {
             self.effects.push(Effect { user: user.clone(), at: logged.at, action: action.clone() });
         }
         let Some(team) = &mut self.team else { return Ok(()) };
+        team.wall = wall.unwrap_or(logged.at);
         require(team.apply(user, logged.at, action) == is_done, Invariant::WrongAnswer, || {
             format!("against the model, the store {} {logged:?}", if is_done { "applies" } else { "aborts" })
         })

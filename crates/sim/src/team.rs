@@ -87,6 +87,8 @@ fn need(condition: bool) -> Option<()> {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Team {
     pub(crate) version: u16,
+    /// The primary's clock at the operation that is being applied.
+    pub(crate) wall: Timestamp,
     is_closed: bool,
     allows_assistants: bool,
     people: BTreeMap<UserName, people::Person>,
@@ -155,7 +157,10 @@ impl Team {
             Action::CreatePasswordLink(link) => self.enable(&link.user)?,
             Action::ChangePeople(people) => self.follow_directory(&people.changes)?,
             Action::UnblockUser(unblocked) => self.unblock(&unblocked.user)?,
-            Action::CreateToken(new) => self.add_token(&new.user, TokenId(at), *new.token)?,
+            Action::CreateToken(new) => {
+                self.add_token(&new.user, TokenId(at), *new.token)?;
+                self.token(&new.user, TokenId(at))?.maker = (*new.kind != TokenKind::Browser).then(|| by.clone());
+            }
             Action::RevokeToken(revoked) => self.token(&revoked.user, revoked.id)?.has_ended = true,
             Action::CreateGrant(new) => {
                 need(self.allows_assistants)?;

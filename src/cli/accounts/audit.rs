@@ -38,7 +38,7 @@ pub struct Audit {
     target: Target,
 }
 
-fn time(typed: &str) -> Result<Timestamp, String> {
+pub(super) fn time(typed: &str) -> Result<Timestamp, String> {
     Moment::parse("the time", typed).map(|moment| moment.0).map_err(|error| error.detail())
 }
 

@@ -21,7 +21,7 @@ pub async fn active(operator: &Operator, handle: &str) -> Result<UserName, Comma
     let Account { user, is_disabled, .. } = account(operator, handle).await?;
     match is_disabled {
         true => Err(CommandError::new(format!(
-            "{user} is disabled; `lockstep user reset {user}` makes the account active again"
+            "{user} is disabled; `lockstep user bring-back {user}` makes the account active again"
         ))),
         false => Ok(user),
     }

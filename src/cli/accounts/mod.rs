@@ -17,6 +17,7 @@ pub mod private_channels;
 mod resets;
 pub mod retain;
 pub mod sign_in;
+mod suspensions;
 pub mod target;
 pub mod token;
 pub mod user;

@@ -1,30 +1,25 @@
-//! `lockstep user reset` and `lockstep user bring-back`: give a person the way into their account again.
+//! `lockstep user reset`: gives a person the way into their account again, and throws a thief out.
 
 use super::invitations::Link;
 use super::leavers::secret_lines;
 use super::lookup::account;
-use super::target::{Output, Target};
+use super::suspensions;
+use super::target::Output;
 use crate::cli::common::CommandError;
-use crate::cli::common::confirmation::announce;
 use crate::cli::common::operator::Operator;
-use crate::cli::common::terminal::{moment, safe};
 use lockstep_api::v1::leavers::Removal;
+use lockstep_api::v1::suspensions::SuspensionList;
 use lockstep_chat::{
-    Account, BringBack, CreatePasswordLink, ReadLeaving, ReadTokens, ReadWithheld, ResetStolen, UserName,
-    WithheldAccess,
+    Account, Action, CreatePasswordLink, ReadLeaving, ReadTokens, ResetStolen, ResetStolenSince, Timestamp, UserName,
 };
 use lockstep_console::output::complain;
-use lockstep_gateway::service::theft::THEFT_DAYS;
-use lockstep_parse::instants::instant;
-use serde_json::json;
+use lockstep_gateway::service::suspensions::default_start_of_theft;
+use serde_json::{Value, json};
 
 /// Says on standard error what still works, because people take a reset for the end of a thief's access.
 pub async fn reset(operator: &Operator, handle: &str, is_mailed: bool) -> Result<Output, CommandError> {
     let account = account(operator, handle).await?;
     let user = &account.user;
-    let returns = format!("{user} was removed, and this link opens the account with its conversations again");
-    announce(account.is_disabled.then_some(returns).as_slice());
-
     let tokens = operator.read(ReadTokens { user: user.clone() }).await?;
     let link = Link::create(operator, user, |link| CreatePasswordLink { user: user.clone(), link }).await?;
 
@@ -38,96 +33,71 @@ pub async fn reset(operator: &Operator, handle: &str, is_mailed: bool) -> Result
     Ok(link.finish(operator, is_mailed).await)
 }
 
-fn opened_line(user: &UserName, opened: &[Account]) -> String {
-    let name = |account: &Account| format!("{}{}", account.user, if account.is_admin { " (admin)" } else { "" });
-    format!(
-        "In the last {THEFT_DAYS} days, {user} has added, promoted or made a password link for: {}. \
-         Disable or reset each one that the thief may hold",
-        Vec::from_iter(opened.iter().map(name)).join(", ")
-    )
+/// The link is shown only once, so a failure here must not fail the command.
+async fn suspended_lines(operator: &Operator, user: &UserName, answer: &mut Value) -> Vec<String> {
+    match operator.service().suspended_for_theft(user).await {
+        Ok(Some(all)) => {
+            answer["opened"] = all.accounts.iter().map(|one| one.account.user.as_str()).collect();
+            answer["tokens"] = json!(SuspensionList::from(&all))["tokens"].take();
+
+            let mut lines = suspensions::lines(&all);
+            if !lines.is_empty() {
+                lines.insert(
+                    0,
+                    "The thief may hold these, so they are suspended until you bring them back or replace them:".into(),
+                );
+            }
+            lines
+        }
+        Ok(None) => vec![format!(
+            "Nothing else is suspended, because the upgrade is unfinished. Disable the accounts that {user} has opened"
+        )],
+        Err(failure) => {
+            let failure = CommandError::from(failure);
+            vec![format!("`lockstep user bring-back` lists what is suspended. That has failed just now: {failure}")]
+        }
+    }
 }
 
-pub async fn reset_stolen(operator: &Operator, user: UserName) -> Result<Output, CommandError> {
+pub async fn reset_stolen(
+    operator: &Operator,
+    account: Account,
+    since: Option<Timestamp>,
+) -> Result<Output, CommandError> {
+    let user = &account.user;
     let leaving = operator.read(ReadLeaving { user: user.clone() }).await?;
-    let ended = json!(Removal::from(&*leaving));
-    let reset = |link| ResetStolen(CreatePasswordLink { user: user.clone(), link });
-    let (mut answer, link_lines) = Link::create(operator, &user, reset).await?.finish(operator, false).await;
+    let since = since.unwrap_or_else(default_start_of_theft);
+    let has_suspensions = operator.service().has_suspensions().await?;
+    let reset = |link| -> Action {
+        let link = CreatePasswordLink { user: user.clone(), link };
+        if has_suspensions { ResetStolenSince { link: link.into(), since }.into() } else { ResetStolen(link).into() }
+    };
+    let (mut answer, mut link_lines) = Link::create(operator, user, reset).await?.finish(operator, false).await;
+    if account.is_disabled {
+        answer["link"] = Value::Null;
+        link_lines = vec![format!("The account stays closed until `lockstep user bring-back {user}`")];
+    }
 
     let mut lines = vec![
         format!("{user} has no password, second factor, passkey, session, token, device or e-mail address now"),
         format!("See what the thief has done: lockstep audit --user {user}"),
     ];
     lines.extend(leaving.ends_join_link.then(|| "The team's join link has ended".to_owned()));
-    lines.extend(secret_lines(&user, &ended));
+    lines.extend(suspended_lines(operator, user, &mut answer).await);
 
-    // The link is shown only once, so a failure from here on must not fail the command.
-    match operator.service().opened_by(&user).await {
-        Ok(opened) => {
-            lines.extend((!opened.is_empty()).then(|| opened_line(&user, &opened)));
-            answer["opened"] = opened.iter().map(|account| account.user.as_str()).collect();
-        }
-        Err(failure) => {
-            let failure = CommandError::from(failure);
-            lines.push(format!(
-                "Look in the audit trail for the accounts that {user} has opened. The search has failed: {failure}"
-            ));
-        }
-    }
-    lines.extend(link_lines);
+    let mut ended = json!(Removal::from(&*leaving));
     answer["secrets"] = ended["secrets"].clone();
+    ended["secrets"] = secrets_that_work(&ended["secrets"], &answer);
+    lines.extend(secret_lines(user, &ended));
+    lines.extend(link_lines);
     Ok((answer, lines))
 }
 
-fn parts(access: &WithheldAccess) -> String {
-    let mut parts = Vec::new();
-    parts.extend(access.is_admin.then(|| "the admin's role".to_owned()));
-    parts.extend(access.has_credentials.then(|| "the password and passkeys".to_owned()));
-    parts.extend((access.tokens > 0).then(|| format!("tokens: {}", access.tokens)));
-    parts.join(", ")
-}
-
-fn list(all: &[WithheldAccess]) -> Output {
-    let line = |access: &WithheldAccess| {
-        let state = if access.is_active { "active again" } else { "inactive" };
-        format!("{}  {state}  until {}  {}", access.user, moment(&instant(access.until)), parts(access))
-    };
-
-    let mut lines = Vec::from_iter(all.iter().map(line));
-    lines.extend(all.is_empty().then(|| "Nothing is withheld".to_owned()));
-    (json!({ "withheld": Vec::from_iter(all.iter().map(|access| access.user.as_str())) }), lines)
-}
-
-/// One refusal does not stop the other names.
-pub async fn bring_back(target: &Target, handles: &[String]) -> Result<Output, CommandError> {
-    let operator = target.operator()?;
-    let all = operator.read(ReadWithheld).await?;
-    if handles.is_empty() {
-        return Ok(list(&all));
-    }
-
-    let mut returned = Vec::new();
-    let mut lines = Vec::new();
-    let mut failures = Vec::new();
-    for handle in handles {
-        let written = async {
-            let user = account(&operator, handle).await?.user;
-            operator.write(BringBack { user: user.clone() }).await.map(|_| user)
-        };
-        match written.await {
-            Ok(user) => {
-                let parts = all.iter().find(|access| access.user == user).map(parts).unwrap_or_default();
-                lines.push(format!("{user} has back: {parts}"));
-                returned.push(user.to_string());
-            }
-            Err(failure) => failures.push(failure.to_string()),
-        }
-    }
-
-    if failures.is_empty() {
-        return Ok((json!({ "handles": returned }), lines));
-    }
-    for line in &lines {
-        complain(format_args!("lockstep: {}", safe(line)));
-    }
-    Err(CommandError::new(failures.join("\n")))
+/// Leaves out the secrets that the answer lists as suspended, also through their accounts.
+fn secrets_that_work(secrets: &Value, answer: &Value) -> Value {
+    let all = |list: &Value| list.as_array().cloned().unwrap_or_default();
+    let (accounts, tokens) = (all(&answer["opened"]), all(&answer["tokens"]));
+    let works =
+        |secret: &Value| !accounts.contains(&secret["user"]) && tokens.iter().all(|one| one["id"] != secret["id"]);
+    all(secrets).into_iter().filter(works).collect()
 }

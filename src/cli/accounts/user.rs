@@ -6,7 +6,8 @@ use super::leavers::disable_user;
 use super::lines::{rows, seen};
 use super::lookup::{account, active, all_profiles};
 use super::private_channels;
-use super::resets::{bring_back, reset, reset_stolen};
+use super::resets::{reset, reset_stolen};
+use super::suspensions::{bring_back, confirm, keep_apart};
 use super::target::{Output, Target};
 use crate::cli::common::confirmation::Confirmation;
 use crate::cli::common::operator::Operator;
@@ -17,7 +18,7 @@ use clap::{Args, Subcommand};
 use lockstep_api::v1::users::UserList;
 use lockstep_chat::{
     AccountPage, Action, AddMemberAsOperator, ChangeFactor, ChangePasskeys, ChangeUser, FactorChange, Label,
-    PasskeyChange, ReachChange, ReadHasOnCall, SetReach, UnblockUser, UserChange, UserName,
+    PasskeyChange, ReachChange, ReadHasOnCall, SetReach, Timestamp, UnblockUser, UserChange, UserName,
 };
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;
@@ -40,10 +41,23 @@ enum UserCommand {
     Manage(Manage),
     #[command(flatten)]
     Access(Access),
-    /// Give users back the role, the password and the tokens that a deactivation by SCIM has taken within the last week
+    /// Resume suspended users and apps, or open the accounts of removed users again, with their conversations
     BringBack {
-        /// The handles. Without one, it lists the users
+        /// The handles. Without one, it lists what is suspended and why
         handles: Vec<String>,
+    },
+    /// Confirm that the people who wait for these accounts are their owners
+    Confirm {
+        /// The handles. Without one, it lists who waits
+        handles: Vec<String>,
+        /// Confirm in advance that the email address of each unused account, such as an imported one, is still its owner's
+        #[arg(long)]
+        unused: bool,
+        /// Decide instead that they are newcomers, who get accounts of their own
+        #[arg(long, requires = "handles", conflicts_with = "unused")]
+        new: bool,
+        #[command(flatten)]
+        confirmation: Confirmation,
     },
     /// Write a zip with a user's account, messages, files and reactions, also those in private conversations
     Export {
@@ -96,16 +110,20 @@ enum Manage {
         /// The handle
         handle: String,
     },
-    /// Print a link for a new password. A disabled user is active again
+    /// Print a link for a new password
     Reset {
         /// The handle
         handle: String,
         /// Also mail the link to the user's address
         #[arg(long)]
         mail: bool,
-        /// First end all ways into the account: password, second factor, passkeys, sessions, tokens, devices and address
+        /// First end all ways into the account: password, second factor, passkeys, sessions, tokens, devices and address.
+        /// Also suspend the accounts, apps and webhooks that it has opened
         #[arg(long, conflicts_with = "mail")]
         stolen: bool,
+        /// The earliest day or instant at which the thief may have had the account. The default is 30 days ago
+        #[arg(long, value_name = "TIME", value_parser = super::audit::time, requires = "stolen")]
+        since: Option<Timestamp>,
     },
     /// Remove a user's second factor, and end the user's sessions and the devices that alerts ring
     ResetSecondFactor {
@@ -157,7 +175,7 @@ enum Access {
         /// The handle
         handle: String,
     },
-    /// Let the company's directory decide again whether a disabled user has access
+    /// End the block of a user, who has access again if the company's directory lists them as active
     Unblock {
         /// The handle
         handle: String,
@@ -170,6 +188,10 @@ pub fn user(arguments: &User) -> Result<ExitCode, CommandError> {
         UserCommand::Export { handle, file } => export_user(target, handle, file)?,
         UserCommand::Erase { handle, confirmation } => block_on(erase_user(target, handle, confirmation))?,
         UserCommand::BringBack { handles } => block_on(bring_back(target, handles))?,
+        UserCommand::Confirm { handles, new: true, confirmation, .. } => {
+            block_on(keep_apart(target, handles, confirmation))?
+        }
+        UserCommand::Confirm { handles, unused, .. } => block_on(confirm(target, handles, *unused))?,
         UserCommand::Manage(what) => manage(what, target)?,
         UserCommand::Access(what) => block_on(set_access(target, what))?,
     };
@@ -247,7 +269,9 @@ fn manage(what: &Manage, target: &Target) -> Result<Output, CommandError> {
                 }
                 add_user(operator, (user, *admin), guest.then(|| flags.access()).transpose()?, (name, address)).await
             }
-            Manage::Reset { handle, stolen: true, .. } => reset_stolen(operator, active(operator, handle).await?).await,
+            Manage::Reset { handle, stolen: true, since, .. } => {
+                reset_stolen(operator, account(operator, handle).await?, *since).await
+            }
             Manage::Reset { handle, mail, .. } => reset(operator, handle, *mail).await,
             Manage::Disable { handle, .. } => disable_user(operator, account(operator, handle).await?.user).await,
             Manage::ResetPasskeys { handle } => reset_passkeys(operator, active(operator, handle).await?).await,

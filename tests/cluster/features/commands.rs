@@ -26,7 +26,7 @@ fn an_operator_finds_people_and_channels_by_the_names_that_people_use() {
     says(&["webhook", "create", "#alerts"], true, "/services/");
     says(&["retain", "#alerts", "30"], true, "alerts keeps its messages for 30 days");
     says(&["user", "disable", "bob"], true, &format!("Contracts ({name}) has lost its last member"));
-    says(&["user", "change", "bob", "--display-name", "B"], false, "bob is disabled; `lockstep user reset bob`");
+    says(&["user", "change", "bob", "--display-name", "B"], false, "bob is disabled; `lockstep user bring-back bob`");
     says(&["user", "channels"], true, &format!("{name}  Contracts  no active member"));
     says(&["user", "admit", "ada", "nowhere"], false, "`lockstep user channels`");
     says(&["user", "admit", "ada", "contracts"], true, &format!("ada is a member of {name}"));

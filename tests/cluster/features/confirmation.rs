@@ -152,7 +152,6 @@ fn a_step_that_can_be_undone_or_only_ends_access_just_acts_and_still_takes_the_f
     for (command, effect) in [
         ("user guest bob --channels general", "bob leaves at least 1 private channel"),
         ("user disable bob", "bob loses for good: 3 tokens"),
-        ("user reset bob", "bob was removed"),
         ("user guest max", "max loses the admin's role"),
         (
             "group change team --role guest",

@@ -15,21 +15,21 @@ use std::fs;
 
 const NONE: &Value = &Value::Null;
 
-fn works(cluster: &Cluster, token: &str) -> bool {
+pub(super) fn works(cluster: &Cluster, token: &str) -> bool {
     Person(cluster, token).asks("GET", "/v1/channels", NONE).status == 200
 }
 
-fn use_link(cluster: &Cluster, printed: &Value, password: &str) {
+pub(super) fn use_link(cluster: &Cluster, printed: &Value, password: &str) {
     let (_, secret) = printed["link"].as_str().and_then(|link| link.rsplit_once('/')).expect("a link");
     let body = json!({ "secret": secret, "password": password });
     assert_eq!(cluster.insist(&Request::with_body("POST", "/v1/password", &body)).status, 200);
 }
 
-fn set_password(cluster: &Cluster, user: &str, password: &str) {
+pub fn set_password(cluster: &Cluster, user: &str, password: &str) {
     use_link(cluster, &operator(cluster, &["user", "reset", user]), password);
 }
 
-fn signs_in(cluster: &Cluster, user: &str, password: &str) -> bool {
+pub(super) fn signs_in(cluster: &Cluster, user: &str, password: &str) -> bool {
     let body = json!({ "handle": user, "password": password });
     cluster.insist(&Request::with_body("POST", "/v1/session", &body)).status == 200
 }
@@ -71,7 +71,8 @@ fn a_restore_lets_no_leaver_back_in_and_still_undoes_deletions() {
     }
 
     let printed = restore(&mut cluster, "before-tuesday", "");
-    for line in ["removed: ada, lea", "erased: lea", "became an admin: kim", "\"hiring\"", "as drafts: 1."] {
+    for line in ["removed or suspended: ada, lea", "erased: lea", "became an admin: kim", "\"hiring\"", "as drafts: 1."]
+    {
         assert!(printed.contains(line) && !printed.contains("NOT "), "{line}: {printed}");
     }
 
@@ -93,7 +94,10 @@ fn a_restore_lets_no_leaver_back_in_and_still_undoes_deletions() {
     eventually("the risks", || has_risks(ids(&cluster, &kim)).then_some(()));
 
     // The flag skips the ends. The next restore still finds them in the earlier folder.
-    assert!(restore(&mut cluster, "before-wednesday", " --keep-access").contains("undone:\n  removed: ada, lea"));
+    assert!(
+        restore(&mut cluster, "before-wednesday", " --keep-access")
+            .contains("undone:\n  removed or suspended: ada, lea")
+    );
     assert!(works(&cluster, &tokens["admin"]));
     restore(&mut cluster, "before-thursday", " --yes");
     assert!(!works(&cluster, &tokens["admin"]));
@@ -110,7 +114,7 @@ fn a_second_restore_of_a_later_backup_keeps_the_removals_since_the_first_one() {
     operate(&cluster, "user disable bob").is(0, &[]);
 
     fs::rename(cluster.path("tuesday.backup"), cluster.path("monday.backup")).expect("moved");
-    assert!(restore(&mut cluster, "before-thursday", "").contains("removed: bob, lea"));
+    assert!(restore(&mut cluster, "before-thursday", "").contains("removed or suspended: bob, lea"));
     assert_eq!([&tokens["admin"], &tokens["member"], &lea].map(|token| works(&cluster, token)), [true, false, false]);
 }
 
@@ -125,7 +129,7 @@ fn a_restore_reads_the_last_write_before_a_crash_also_under_another_node_id() {
 
     let mut restore = operators_command(&cluster, "restore monday.backup");
     let output = restore.env("LOCKSTEP__NODE__ID", "9").output().expect("the program");
-    assert!(String::from_utf8_lossy(&output.stdout).contains("removed: bob"), "{output:?}");
+    assert!(String::from_utf8_lossy(&output.stdout).contains("removed or suspended: bob"), "{output:?}");
 }
 
 #[test]
@@ -194,49 +198,6 @@ fn a_restore_without_newer_data_sends_no_overdue_message_and_is_a_risk() {
     eventually("the notice", || bob.is_told("overdue").then_some(()));
     assert!(!bob.does("GET", "/v1/channels/general/messages", NONE).to_string().contains("overdue"));
     eventually("the risk", || ids(&cluster, &tokens["admin"]).contains("restored").then_some(()));
-}
-
-#[test]
-fn a_wrong_run_of_scim_strips_the_last_admin_only_until_the_operator_brings_her_back() {
-    let (mut cluster, tokens) = closed(SMALL);
-    set_password(&cluster, "ada", "a good long password");
-    operate(&cluster, "user change ada --email ada@example.org").is(0, &[]);
-    run_job(&mut cluster);
-    let token = scim_token(&cluster);
-    let scim = Person(&cluster, &token);
-    let ada = |active| json!({ "userName": "ada@example.org", "externalId": "1", "active": active });
-    scim.does("POST", "/scim/v2/Users", &ada(true));
-
-    scim.does("PUT", "/scim/v2/Users/ada", &ada(false));
-    operate(&cluster, "user bring-back").is(0, &["ada  inactive", "the admin's role, the password"]);
-    operate(&cluster, "user bring-back ada").is(1, &["first activate"]);
-
-    scim.does("PUT", "/scim/v2/Users/ada", &ada(true));
-    assert!(!works(&cluster, &tokens["admin"]) && !signs_in(&cluster, "ada", "a good long password"));
-    eventually("the risk", || operate(&cluster, "status").text.contains("user bring-back").then_some(()));
-
-    operate(&cluster, "user bring-back bob ada").is(1, &["nothing of bob is withheld", "ada has back"]);
-    assert!(signs_in(&cluster, "ada", "a good long password"));
-    assert!(!ids(&cluster, &tokens["admin"]).contains("withheld"));
-}
-
-#[test]
-fn the_reset_of_a_stolen_admin_names_the_accounts_that_the_thief_may_hold() {
-    let (cluster, tokens) = closed(SMALL);
-    let thief = Person(&cluster, &tokens["admin"]);
-    for handle in ["gone", "helper"] {
-        thief.does("POST", "/v1/users", &json!({ "handle": handle, "admin": true }));
-    }
-    thief.does("POST", "/v1/users/bob/link", &json!({}));
-    for command in ["user add kim", "user disable gone"] {
-        operate(&cluster, command).is(0, &[]);
-    }
-
-    operate(&cluster, "user reset ada --stolen").is(0, &["link for: bob, helper (admin). "]);
-
-    operate(&cluster, "user change bob --admin true").is(0, &[]);
-    let reset = Person(&cluster, &tokens["member"]).does("POST", "/v1/users/ada/stolen", &json!({}));
-    assert_eq!(reset["opened"], json!([{ "handle": "bob", "admin": true }, { "handle": "helper", "admin": true }]));
 }
 
 #[test]

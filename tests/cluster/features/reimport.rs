@@ -316,7 +316,7 @@ fn a_newer_archive_changes_people_and_messages() {
     let (messages, accounts) = (team.messages("bob", "general"), team.accounts());
     assert_eq!((&messages[0]["reactions"][0]["users"], &messages[3]["user"]), (&json!(["ann"]), &json!("ben")));
     assert!(accounts["cleo"] && !accounts.contains_key("benjamin"), "{accounts:?}");
-    operator(&team.cluster, &["user", "reset", "cleo"]);
+    operator(&team.cluster, &["user", "bring-back", "cleo"]);
     team.import(&second, &[], 0);
     assert!(!team.accounts()["cleo"], "an admin has enabled the account again");
 }

@@ -338,7 +338,7 @@ fn a_restore_on_a_fresh_machine_learns_of_removals_from_the_access_record() {
 
     cluster.kill_all();
     cluster.wipe(1);
-    operate(&cluster, "restore vault --key-file key").is(0, &["removed: bob", "--keep-access"]);
+    operate(&cluster, "restore vault --key-file key").is(0, &["removed or suspended: bob", "--keep-access"]);
     cluster.node(1).start();
     cluster.gateways[0].start();
     let status = |role: &str| Person(&cluster, &tokens[role]).asks("GET", "/v1/channels", &Value::Null).status;

@@ -133,7 +133,8 @@ fn framework(cluster: &Cluster, name: &str, address: std::net::SocketAddr) -> Pr
     });
     std::fs::write(&manifest, described.to_string()).expect("written");
     let url = format!("http://{address}/slack/events");
-    let arguments = ["app", "add", name, "--reach", "team", "--manifest", manifest.to_str().expect("a path"), "--url", &url];
+    let arguments =
+        ["app", "add", name, "--reach", "team", "--manifest", manifest.to_str().expect("a path"), "--url", &url];
     let app = operator(cluster, &arguments[..if name == "agno" { 9 } else { 7 }]);
     let mut command = installed("agents/bin/python");
     command.args(["-u", &script("agents/frameworks.py"), name]).current_dir(cluster.path("")).envs([

@@ -134,9 +134,8 @@ fn scim_gives_each_person_with_a_shared_nickname_their_own_account() {
     assert_eq!(scim.asks("POST", "/scim/v2/Users", &user("anna@b.example", true)).status, 409);
     assert_eq!(count(), 2);
 
-    // The second one can leave and return, and no newcomer gets her account meanwhile.
+    // The second one can leave and return.
     scim.does("PUT", SECOND, &user("anna@b.example", false));
-    assert_eq!(scim.asks("PUT", SECOND, &json!({ "userName": "anna@b.example", "externalId": "new" })).status, 409);
     assert_eq!(scim.does("PUT", SECOND, &user("anna@b.example", true))["externalId"], "anna");
 
     scim.does("DELETE", "/scim/v2/Users/anna", &Value::Null);

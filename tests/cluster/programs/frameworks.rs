@@ -17,7 +17,8 @@ use std::process::Command;
 /// Starts a program as the app `name`, and waits for its socket.
 fn start(team: &Team, name: &str, arguments: &[&str]) -> Program {
     let python = PathBuf::from(std::env::var("LOCKSTEP_TEST_PYTHON").expect("see the top of this file"));
-    let (app, path) = (operator(&team.cluster, &["app", "add", name, "--reach", "team"]), team.cluster.path(&format!("{name}.log")));
+    let (app, path) =
+        (operator(&team.cluster, &["app", "add", name, "--reach", "team"]), team.cluster.path(&format!("{name}.log")));
     let (mut command, log) = (Command::new(python.with_file_name(name)), File::create(&path).expect("a log"));
     command.args(arguments).current_dir(team.cluster.path("")).env_clear().envs([
         ("SLACK_API_URL", format!("http://{}/api/", team.cluster.client_ports[1])),

@@ -5,7 +5,8 @@
 use super::finish::{copy, finish_the_upgrade};
 use super::pinned::{compare, path, read, record};
 use super::team::{BACKUPS, Team};
-use crate::support::accounts::Person;
+use crate::features::mistakes::set_password;
+use crate::support::accounts::{Person, operate, operator};
 use crate::support::files::{Uploader, stored};
 use crate::support::gate::eventually;
 use crate::support::process::Release::{self, Fifth, Fourth, Second, Sixth, Third, Today};
@@ -16,7 +17,7 @@ use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::log::{Batch, Entry};
 use lockstep_protocol::operation::{LoggedOperation, Operation, ScopedKey};
 use lockstep_protocol::version::OLDEST_SERVED;
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::fs;
 use std::path::Path;
 
@@ -50,6 +51,36 @@ fn restores_and_upgrades(old: Release, arguments: &[&str]) {
 fn the_files_restore_and_upgrade(old: Release) {
     let [whole, changes] = BACKUPS.map(|name| path(old.number().expect("an old release"), name));
     restores_and_upgrades(old, &[&whole, &changes]);
+}
+
+#[test]
+fn in_an_unfinished_upgrade_only_an_admin_brings_a_reactivated_or_removed_person_back() {
+    let [whole, changes] = BACKUPS.map(|name| path(6, name));
+    let team = restored(Sixth, &[&whole, &changes]);
+    let cluster = &team.cluster;
+    let token = format!("Bearer {}", team.scim_token);
+    let scim = Person(cluster, &token);
+    let zed = |active| json!({ "userName": "zed", "active": active });
+    let state = |name: &str| {
+        let all = operator(cluster, &["user", "list"]);
+        let user = all["users"].as_array().into_iter().flatten().find(|user| user["handle"] == name).expect("listed");
+        [user["disabled"] == true, user["has_password"] == true]
+    };
+
+    scim.does("POST", "/scim/v2/Users", &zed(true));
+    set_password(cluster, "zed", "a good long password");
+    for active in [false, true] {
+        scim.does("PUT", "/scim/v2/Users/zed", &zed(active));
+    }
+    assert_eq!(state("zed"), [true, false]);
+    operate(cluster, "user bring-back zed").is(0, &["zed is back"]);
+    assert_eq!(state("zed"), [false, true]);
+
+    for command in ["user add yan", "user disable yan"] {
+        operate(cluster, command).is(0, &[]);
+    }
+    operate(cluster, "user bring-back yan").is(0, &["yan sets a password"]);
+    operate(cluster, "user reset yan --stolen").is(0, &["the upgrade is unfinished"]);
 }
 
 #[test]

@@ -29,7 +29,15 @@ pub fn compare(release: u8, name: &str, session: &mut Session) {
     for exchange in parse(&read(release, name)) {
         let expected = Answer::parse(&exchange.answer);
         let missing = expected.missing_in(&session.send(&exchange.request));
-        findings.extend(missing.into_iter().map(|what| format!("{}: {what}", exchange.request[0])));
+        // Since release 0.7.0, only the response that makes the secret of an alert source shows it.
+        let is_hidden = |what: &String| {
+            exchange.request[0].ends_with("/sources")
+                && exchange.request[0].starts_with("GET")
+                && (what.contains("url") || what.contains("key"))
+        };
+        findings.extend(
+            missing.into_iter().filter(|what| !is_hidden(what)).map(|what| format!("{}: {what}", exchange.request[0])),
+        );
     }
     assert!(findings.is_empty(), "{name}: a client of release {release} misses this:\n{}", findings.join("\n"));
 }

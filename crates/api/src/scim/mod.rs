@@ -3,7 +3,6 @@
 //! A resource is JSON. `schema` gives it one spelling, `patch` changes it, and `users` and `groups` store it.
 //! An attribute that the schema lacks is ignored, because directories send many.
 
-mod departure;
 mod filter;
 mod groups;
 mod patch;

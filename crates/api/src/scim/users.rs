@@ -3,16 +3,13 @@
 //! Users may share an `externalId`, because Entra sends a nickname by default. The id of a listing is unique, and
 //! begins with the `externalId`.
 
-use super::departure::Departure;
 use super::schema::Kind;
 use super::{Error, Resources, Scim, parse_stored, with_times};
-use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
     ChangePeople, Listing, PeopleRefusal, Person, PersonChange, ReadListings, Refusal, Source, UserName,
 };
 use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::provisioning::{self, label, wished_handle};
-use lockstep_gateway::upkeep::directory::Directory;
 use lockstep_parse::names;
 use lockstep_protocol::operation::OperationError;
 use serde_json::{Value, json};
@@ -20,21 +17,19 @@ use serde_json::{Value, json};
 /// A change is tried again if another one of the same user came first.
 const TRIES_MAX: usize = 5;
 
-const KEEPS_ID: &str =
-    "this user has left, and keeps their `externalId`; for a new person, delete this user or choose another `userName`";
-const IS_HELD: &str = "this user has left, and returns with another name or `externalId`; for a new person, delete this \
-                       user; for the same person, let an admin of Lockstep unblock the account";
-
 pub(super) struct Users;
 
-fn stored(listing: &Listing) -> (Value, Option<Departure>) {
+/// Release 0.6.0 has kept a field of its own in `meta`, which no directory knows.
+fn stored(listing: &Listing) -> Value {
     let mut user = parse_stored(&listing.person.data);
-    let departure = Departure::take(&mut user);
-    (user, departure)
+    if let Some(meta) = user.get_mut("meta").and_then(Value::as_object_mut) {
+        meta.remove("departure");
+    }
+    user
 }
 
 fn resource(scim: &Scim<'_>, listing: &Listing) -> Value {
-    scim.resource(Kind::User, listing.user.as_str(), stored(listing).0)
+    scim.resource(Kind::User, listing.user.as_str(), stored(listing))
 }
 
 /// The primary address, or else that of the type `work`, or else the first one. Many directories use one as the user name.
@@ -65,39 +60,6 @@ fn person(user: &Value, was_active: bool) -> Person {
 
 fn is_guest(user: &Value) -> bool {
     user["userType"].as_str().is_some_and(|kind| kind.eq_ignore_ascii_case("guest"))
-}
-
-/// A directory may find a leaver by the user name, and then send a newcomer in their place.
-fn takes_over(listing: &Listing, old: &Value, new: &Value) -> bool {
-    let has_left = !listing.person.is_active || listing.is_blocked;
-    has_left && !external_id(old).is_empty() && external_id(old) != external_id(new)
-}
-
-/// The directory's error reaches only its own log, so the admins get a problem, too.
-async fn refuse_takeover(scim: &Scim<'_>, user: &UserName, detail: &str) -> Error {
-    let note = |directory: &mut Directory| directory.note_takeover(user, now());
-    let _ = scim.service.change_vault(note).await; // The refusal holds without the note.
-
-    Error::taken(detail)
-}
-
-/// A person may be listed before their first day, with a name that is corrected later.
-async fn is_new_hire(scim: &Scim<'_>, listing: &Listing) -> Result<bool, Error> {
-    Ok(!listing.person.is_active
-        && scim.service.account(&listing.user).await?.is_some_and(|account| !account.was_used()))
-}
-
-/// A refusal alone would come too late for an account that is active again. The listing keeps the leaver's name.
-async fn hold(scim: &Scim<'_>, listing: &Listing, departure: Departure) -> Result<(), Error> {
-    let changes = vec![PersonChange::Hold(listing.user.clone())];
-    scim.service.write_as_operator(ChangePeople { source: Source::Scim, changes }).await?;
-
-    let (mut user, _) = stored(listing);
-    departure.held().put(&mut user);
-    let person = Person { data: user.to_string(), ..listing.person.clone() };
-    let replaces = listing.person.data.clone();
-    // If another change came first, the directory's next try repeats this.
-    write(scim, PersonChange::Update { person, user: listing.user.clone(), is_guest: false, replaces }).await.map(drop)
 }
 
 async fn read(scim: &Scim<'_>, read: ReadListings) -> Result<Option<Listing>, Error> {
@@ -151,6 +113,37 @@ async fn retried(scim: &Scim<'_>, change: impl AsyncFn() -> Result<Option<Person
     Err(ServiceError::Operation(OperationError::Overloaded).into())
 }
 
+/// `None` if the change leaves the user as it is.
+async fn update(
+    scim: &Scim<'_>,
+    id: &str,
+    change: impl Fn(&Value) -> Result<Value, Error>,
+) -> Result<Option<PersonChange>, Error> {
+    let listing = find(scim, id).await?;
+    let old = stored(&listing);
+    let new = with_times(change(&old)?, Some(&old));
+    if new == old {
+        return Ok(None);
+    }
+
+    let person = person(&new, listing.person.is_active);
+    if person.is_active && !listing.person.is_active {
+        scim.service.hold_in_version_13(&listing).await?;
+    }
+    // An admin may have made the guest a member since. Only a new type undoes that.
+    let is_guest = is_guest(&new) && !is_guest(&old);
+    Ok(Some(PersonChange::Update { person, user: listing.user, is_guest, replaces: listing.person.data }))
+}
+
+/// Takes only the deactivation from a change.
+fn deactivation(old: &Value, new: &Value) -> Value {
+    let mut user = old.clone();
+    if new["active"] == false {
+        user["active"] = json!(false);
+    }
+    user
+}
+
 impl Resources for Users {
     const KIND: Kind = Kind::User;
 
@@ -187,34 +180,12 @@ impl Resources for Users {
         id: &str,
         change: impl Fn(&Value) -> Result<Value, Error>,
     ) -> Result<Value, Error> {
-        let update = async || {
-            let listing = find(scim, id).await?;
-            let (old, known) = stored(&listing);
-            let mut new = with_times(change(&old)?, Some(&old));
-            if new == old {
-                return Ok(None);
-            }
-            if takes_over(&listing, &old, &new) {
-                return Err(refuse_takeover(scim, &listing.user, KEEPS_ID).await);
-            }
-
-            let mut person = person(&new, listing.person.is_active);
-            if (known.is_some() || !is_new_hire(scim, &listing).await?)
-                && let Some(departure) = Departure::after(known, &listing, &person, now())
-            {
-                if departure.is_replaced_by(&person) {
-                    hold(scim, &listing, departure).await?;
-                    return Err(refuse_takeover(scim, &listing.user, IS_HELD).await);
-                }
-                departure.put(&mut new);
-                person.data = new.to_string();
-            }
-
-            // An admin may have made the guest a member since. Only a new type undoes that.
-            let is_guest = is_guest(&new) && !is_guest(&old);
-            Ok(Some(PersonChange::Update { person, user: listing.user, is_guest, replaces: listing.person.data }))
-        };
-        retried(scim, update).await?;
+        if let Err(refusal) = retried(scim, async || update(scim, id, &change).await).await {
+            // A directory retries ever more rarely, and a leaver must not stay in because of another attribute.
+            let deactivate = |old: &Value| Ok(deactivation(old, &change(old)?));
+            retried(scim, async || update(scim, id, deactivate).await).await?;
+            return Err(refusal);
+        }
         Self::get(scim, id).await
     }
 

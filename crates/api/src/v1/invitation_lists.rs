@@ -78,7 +78,7 @@ async fn find(context: &Context<'_>, person: Person) -> Result<Result<(Person, b
         }
         Invitee::Active(user) => Err(format!("@{user} is in the team already")),
         Invitee::Removed => {
-            Err("this account was removed; for the same person, use \"Invite again\" in the list of accounts"
+            Err("this account is suspended or removed; for the same person, bring it back in the list of accounts"
                 .to_owned())
         }
         Invitee::New | Invitee::Namesake => {

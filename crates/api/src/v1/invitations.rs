@@ -16,7 +16,7 @@ use utoipa::ToSchema;
 pub(super) struct Invitation {
     handle: String,
     /// Null in the answer to a repeated request, because only the first answer has the secret.
-    link: Option<String>,
+    pub(super) link: Option<String>,
     /// Whether a mail with the link is on its way.
     #[serde(skip_serializing_if = "Not::not")]
     mailed: bool,

@@ -3,15 +3,19 @@
 //! Not here: the removal itself (`users.rs`).
 
 use super::invitations::{Invitation, Mailing, invite};
+use super::suspensions::TokenJson;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
-    Account, ChangePager, CreatePasswordLink, KnownSecret, Label, Leaving, PagerChange, Proof, ReadHasOnCall,
-    ReadLeaving, ReadTokens, ResetStolen, RevokeToken, TokenHash, TokenKind, UnblockUser, UserName,
+    ChangePager, CreatePasswordLink, KnownSecret, Label, Leaving, PagerChange, Proof, ReadHasOnCall, ReadLeaving,
+    ReadTokens, ResetStolen, ResetStolenSince, RevokeToken, SuspendedAccount, TokenHash, TokenKind, UnblockUser,
+    UserName,
 };
 use lockstep_gateway::actions::passwords::confirm_admin;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::Code;
 use lockstep_gateway::json::{Id, Instant};
+use lockstep_gateway::service::suspensions::default_start_of_theft;
+use lockstep_parse::instants;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -31,12 +35,13 @@ parameters! {
     /// Ends all ways into a stolen account, and makes a password link. The user keeps the role, the groups and the shifts.
     ///
     /// It ends the password, the second factor, passkeys, sessions, tokens, devices, the address and the connection to single sign-on.
+    /// It suspends the accounts, apps and webhooks that the account has opened. A suspended or removed user gets no link.
     pub(super) struct ResetStolenUser {
         /// The user's handle.
         handle: UserName,
     }
 
-    /// Lets the company's directory decide again whether a removed user has access.
+    /// Ends the block of a user, who has access again if the company's directory lists them as active.
     pub(super) struct Unblock {
         /// The user's handle.
         handle: UserName,
@@ -200,37 +205,62 @@ struct OpenedAccount {
     admin: bool,
 }
 
-impl From<Account> for OpenedAccount {
-    fn from(account: Account) -> Self {
+impl From<&SuspendedAccount> for OpenedAccount {
+    fn from(SuspendedAccount { account, .. }: &SuspendedAccount) -> Self {
         Self { handle: account.user.to_string(), admin: account.is_admin }
     }
+}
+
+#[derive(Default, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Theft {
+    /// The earliest time at which the thief may have had the account. The default is 30 days ago.
+    since: Option<String>,
+    /// The caller's own password. Only a browser's session needs it.
+    password: Option<String>,
+}
+
+impl JsonBody for Theft {
+    const EXAMPLE: &str = "{}";
 }
 
 #[derive(Serialize, ToSchema)]
 pub(super) struct StolenReset {
     #[serde(flatten)]
     invitation: Invitation,
-    /// The active accounts that the user has added, made admins, or made a password link for in the last 30 days.
-    /// The thief may hold them. Null if the audit trail could not be read.
+    /// The accounts and apps that are suspended because the thief may hold them. Null if the list could not be read.
     opened: Option<Vec<OpenedAccount>>,
+    /// The webhooks and tokens of other accounts that are suspended for the same reason.
+    tokens: Vec<TokenJson>,
 }
 
 impl Endpoint for ResetStolenUser {
     const SPEC: Spec = Spec::new("reset_stolen_user", Method::POST, "/v1/users/{handle}/stolen", Rights::Admin)
         .statuses(&[StatusCode::CREATED])
-        .errors(&[Code::UserNotFound])
+        .errors(&[Code::UserNotFound, Code::ManagedByDirectory])
         .confirmed();
-    type Body = Option<AdminPassword>;
+    type Body = Option<Theft>;
     type Answer<'a> = StolenReset;
 
-    async fn handle(self, context: &Context<'_>, body: Option<AdminPassword>) -> Answered<Self> {
-        confirm_admin(context, body.and_then(|body| body.password)).await?;
-        let user = self.handle;
-        let reset = |link: TokenHash| ResetStolen(CreatePasswordLink { user: user.clone(), link: link.into() });
-        let invitation = invite(context, (&user, Mailing { is_wanted: false, address: None }), reset).await?;
+    async fn handle(self, context: &Context<'_>, body: Option<Theft>) -> Answered<Self> {
+        let Theft { since, password } = body.unwrap_or_default();
+        let since = since.map_or_else(|| Ok(default_start_of_theft()), |text| instants::of_field("since", &text))?;
+        confirm_admin(context, password).await?;
+
+        let user = &self.handle;
+        let service = &context.api.service;
+        let invited = (user, Mailing { is_wanted: false, address: None });
+        let link = |link: TokenHash| CreatePasswordLink { user: user.clone(), link: link.into() };
+        let invitation = if service.has_suspensions().await? {
+            invite(context, invited, |hash| ResetStolenSince { link: link(hash).into(), since }).await?
+        } else {
+            invite(context, invited, |hash| ResetStolen(link(hash))).await?
+        };
 
         // The link is shown only once, so a failure from here on must not fail the request.
-        let opened = context.api.service.opened_by(&user).await.ok();
-        Reply::of(&StolenReset { invitation, opened: opened.map(|all| all.into_iter().map(Into::into).collect()) })
+        let suspended = service.suspended_for_theft(user).await.ok().flatten();
+        let opened = suspended.as_ref().map(|all| all.accounts.iter().map(OpenedAccount::from).collect());
+        let tokens = suspended.iter().flat_map(|all| &all.tokens).map(TokenJson::from).collect();
+        Reply::of(&StolenReset { invitation, opened, tokens })
     }
 }

@@ -51,6 +51,7 @@ mod socket;
 mod stars;
 pub mod storage;
 mod streams;
+pub mod suspensions;
 mod team;
 mod threads;
 mod thumbnails;
@@ -197,6 +198,9 @@ fn people_routes() -> Vec<Route> {
         Route::of::<leavers::ResetStolenUser>(),
         Route::of::<withheld::List>(),
         Route::of::<withheld::Return>(),
+        Route::of::<suspensions::List>(),
+        Route::of::<suspensions::Resume>(),
+        Route::of::<suspensions::Confirm>(),
         Route::of::<company::GetDirectory>(),
         Route::of::<company::Sync>(),
         Route::of::<passwords::CheckLink>(),

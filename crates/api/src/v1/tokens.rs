@@ -1,12 +1,15 @@
 //! The caller's tokens.
 
 use actix_web::http::{Method, StatusCode};
-use lockstep_chat::{CreateToken, Invalid, Label, ReadTokens, RevokeToken, Scope, Token, TokenId, TokenKind};
+use lockstep_chat::{
+    AccountKind, CreateToken, Invalid, Label, Proof, ReadAccess, ReadTokens, RevokeToken, Scope, SignInRefusal, Token,
+    TokenId, TokenKind,
+};
 use lockstep_gateway::actions::passwords::confirm;
 use lockstep_gateway::actions::tokens::is_stored;
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
-use lockstep_gateway::error::Code;
+use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::{Id, Instant};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -83,7 +86,7 @@ impl Endpoint for ListTokens {
 }
 
 parameters! {
-    /// Creates a token for a program.
+    /// Creates a token for a program. A person needs a browser's session for it, and only a bot can use a token.
     pub(super) struct Create {}
 }
 
@@ -110,6 +113,18 @@ pub(super) struct CreatedToken {
     token: Option<String>,
 }
 
+/// Otherwise a stolen token could make another one, which would outlast its revocation.
+async fn refuse_token_of_person(context: &Context<'_>) -> Result<(), ApiError> {
+    let Proof::Token(hash) = context.caller.proof else { return Ok(()) };
+    // The store refuses the weaker tokens.
+    if !matches!(context.api.service.resolve_token(hash).await?.kind, TokenKind::Program { scope: Scope::All, .. }) {
+        return Ok(());
+    }
+
+    let kind = context.read(ReadAccess).await?.profile.and_then(|profile| profile.attributes.kind);
+    if kind == Some(AccountKind::Bot) { Ok(()) } else { Err(SignInRefusal::SessionNeeded.into()) }
+}
+
 impl Endpoint for Create {
     const SPEC: Spec = Spec::new("create_token", Method::POST, "/v1/tokens", Rights::All)
         .statuses(&[StatusCode::CREATED])
@@ -123,6 +138,7 @@ impl Endpoint for Create {
         let name = Label::new(new.name.trim())?;
         let scope = SCOPES.into_iter().find(|(text, _)| *text == new.scope.as_deref().unwrap_or("all"));
         let (_, scope) = scope.ok_or_else(|| Invalid::new("scope", "is one of all, read and post"))?;
+        refuse_token_of_person(context).await?;
         confirm(context, new.password).await?;
         let secret = secrets::generate_token()?;
         let kind = TokenKind::Program { name, scope };

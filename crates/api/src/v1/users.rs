@@ -134,7 +134,7 @@ impl Endpoint for Add {
 }
 
 parameters! {
-    /// Makes a new link at which a user sets a password. This also enables a disabled account.
+    /// Makes a new link at which a user sets a password. A suspended or removed user must be brought back first.
     pub(super) struct Link {
         /// The user's handle.
         handle: UserName,

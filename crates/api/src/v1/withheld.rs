@@ -1,4 +1,4 @@
-//! Lists the access that SCIM has taken, and brings it back. `lockstep_chat::provisioning::withheld` has the rule.
+//! Lists the people whom the directory has suspended, and brings one account back. `suspensions.rs` has all reasons.
 
 use super::leavers::{AdminPassword, Handle};
 use actix_web::http::Method;
@@ -11,10 +11,10 @@ use serde::Serialize;
 use utoipa::ToSchema;
 
 parameters! {
-    /// Lists the people whose role, password or tokens a deactivation by SCIM has taken within the last week.
+    /// Lists the people whom the company's directory has suspended, with the access that they keep for a week.
     pub(super) struct List {}
 
-    /// Gives a user back the role, the password, the passkeys and the tokens. The directory must list the user as active.
+    /// Resumes a suspended user, or opens a removed account again. The company's directory must not list the user as inactive.
     pub(super) struct Return {
         /// The user's handle.
         handle: UserName,
@@ -27,7 +27,7 @@ struct AccessJson<'a> {
     handle: &'a str,
     /// Then it is destroyed.
     until: Instant,
-    /// Whether the account is active again.
+    /// Whether the directory lists the person as active again.
     active: bool,
     admin: bool,
     /// A password, or passkeys.
@@ -75,6 +75,8 @@ impl Endpoint for Return {
 
     async fn handle(self, context: &Context<'_>, body: Option<AdminPassword>) -> Answered<Self> {
         confirm_admin(context, body.and_then(|body| body.password)).await?;
+        context.require_admin().await?;
+        context.api.service.prepare_return_in_version_13(&self.handle).await?;
         context.write(BringBack { user: self.handle.clone() }).await?;
         Reply::of(&Handle { handle: self.handle.as_str() })
     }

@@ -2,7 +2,7 @@
 //!
 //! - An account never changes its name. It owns the messages and stars that are stored under this name.
 //! - Only the hash of a token is stored. Password links and browser sessions are tokens, too.
-//! - A disabled account has no tokens. So most requests need only the token's record.
+//! - A disabled account has no token that a request can find. So most requests need only the token's record.
 
 pub mod attributes;
 pub mod audit;
@@ -13,6 +13,7 @@ pub mod ops;
 pub mod own_bot;
 pub mod pictures;
 pub mod reads;
+pub mod suspension;
 
 use crate::request::context::Context;
 use crate::table::failure::{Failure, require};
@@ -65,7 +66,7 @@ pub struct Account {
     pub user: UserName,
     pub added_at: Timestamp,
     pub is_admin: bool,
-    /// A disabled user cannot sign in.
+    /// A disabled user is suspended or removed, and cannot sign in.
     pub is_disabled: bool,
     pub has_password: bool,
     pub display_name: Option<Label>,
@@ -181,8 +182,16 @@ pub(crate) fn has_other_admin(store: &Overlay<'_>, user: &UserName) -> Result<bo
     Ok(false)
 }
 
+/// Finds no suspended token.
 pub(crate) fn token(store: &Overlay<'_>, hash: &TokenHash) -> Result<Option<Token>> {
     store.read(&keys::token(hash))
+}
+
+fn working_or_suspended_token(store: &Overlay<'_>, hash: &TokenHash) -> Result<Option<Token>> {
+    match token(store, hash)? {
+        Some(token) => Ok(Some(token)),
+        None => Ok(suspension::token(store, hash)?.map(|suspended| suspended.token)),
+    }
 }
 
 pub(crate) fn put_token(store: &mut Overlay<'_>, hash: TokenHash, token: &Token) {
@@ -202,13 +211,14 @@ pub(crate) fn put_new_token(context: &mut Context<'_, '_, '_>, user: &UserName, 
 pub(crate) fn revoke(store: &mut Overlay<'_>, user: &UserName, id: TokenId) -> Result<bool> {
     let key = keys::token_of(user, id);
     let Some(hash) = store.read::<TokenHash>(&key)? else { return Ok(false) };
-    if token(store, &hash)?.is_some_and(|token| matches!(token.kind, TokenKind::Webhook { .. })) {
+    if working_or_suspended_token(store, &hash)?.is_some_and(|token| matches!(token.kind, TokenKind::Webhook { .. })) {
         for key in store.pairs(&keys::of_webhook(id))?.into_keys() {
             store.delete(key);
         }
     }
 
     store.delete(keys::token(&hash));
+    store.delete_if_present(suspension::token_key(&hash))?;
     store.delete(key);
     let of_grant = [grants::key(user, id), grants::activity_key(user, id)];
     for key in [keys::session_start(user, id), keys::token_maker(user, id)].into_iter().chain(of_grant) {
@@ -238,7 +248,8 @@ fn revoke_tokens(store: &mut Overlay<'_>, user: &UserName, is_chosen: impl Fn(&T
 
 /// Ends the sessions, grants and password links of all users. Reads every token, so only a restore does this.
 pub(crate) fn sign_out_everybody(store: &mut Overlay<'_>) -> Result<()> {
-    for token in store.records::<Token>(&keys::all_tokens())? {
+    let suspended = suspension::all_tokens(store)?.into_iter().map(|suspended| suspended.token);
+    for token in store.records::<Token>(&keys::all_tokens())?.into_iter().chain(suspended) {
         if token.kind == TokenKind::Link || token.kind.is_of_session() {
             revoke(store, &token.user, token.id)?;
         }
@@ -246,11 +257,11 @@ pub(crate) fn sign_out_everybody(store: &mut Overlay<'_>) -> Result<()> {
     Ok(())
 }
 
-/// A user's tokens, the newest first.
+/// A user's tokens, the newest first. It includes the suspended ones.
 pub(crate) fn tokens(store: &Overlay<'_>, user: &UserName) -> Result<Vec<Token>> {
     let mut found = Vec::new();
     for hash in store.records::<TokenHash>(&keys::tokens_of(user))? {
-        found.extend(token(store, &hash)?);
+        found.extend(working_or_suspended_token(store, &hash)?);
     }
     Ok(found)
 }

@@ -91,6 +91,9 @@ fn hand_over(context: &mut Context<'_, '_, '_>, alert: &mut Alert, duty: &Duty) 
     let mut people = steps::people_of(context.store, alert, &StepTarget::OnCall, duty)?;
     if people.is_empty() && alert.ringing.is_empty() {
         people = steps::people_of(context.store, alert, &StepTarget::Everybody, duty)?;
+        if people.is_empty() {
+            people = steps::admins_instead(context.store, alert, &StepTarget::Everybody, duty)?;
+        }
     }
 
     // A phone makes no sound for a turn that it shows already.

@@ -7,6 +7,7 @@
 
 use super::records::Duty;
 use super::{index, post, rings, save, seconds_after, timeline};
+use crate::accounts::suspension;
 use crate::inbox::mentions;
 use crate::on_call::{self, AlertTask, AlertTimer, OnCallTeam, STEP_PEOPLE_MAX};
 use crate::request::context::Context;
@@ -82,8 +83,9 @@ pub(crate) fn open<'e>(context: &mut Context<'_, '_, 'e>, mut alert: Alert, text
     begin(context, &mut alert, duty)?;
 
     if alert.is_low
-        && let Some(user) = duty.on_call.clone()
+        && let Some(user) = &duty.on_call
     {
+        let user = on_call::stand_in(context.store, alert.team, user)?;
         mentions::put(context, &alert.channel, std::slice::from_ref(&user))?;
         context.emit(Change::InboxChanged { user });
     }
@@ -184,12 +186,15 @@ fn next_due(now: Timestamp, gap_s: u64, cause: Cause) -> Timestamp {
 }
 
 pub(super) fn people_of(store: &Overlay<'_>, alert: &Alert, target: &StepTarget, duty: &Duty) -> Result<Vec<UserName>> {
+    let other = duty.others.iter().find(|(named, _)| named == target).map(|(_, user)| user);
+    let in_rotation = |team, user: Option<&UserName>| -> Result<Vec<UserName>> {
+        user.into_iter().map(|user| on_call::stand_in(store, team, user)).collect()
+    };
     let named = match target {
-        StepTarget::OnCall => Vec::from_iter(duty.on_call.clone()),
+        StepTarget::OnCall => in_rotation(alert.team, duty.on_call.as_ref())?,
         StepTarget::Person(user) => vec![user.clone()],
-        StepTarget::Next | StepTarget::Team(..) => {
-            Vec::from_iter(duty.others.iter().find(|(named, _)| named == target).map(|(_, user)| user.clone()))
-        }
+        StepTarget::Next => in_rotation(alert.team, other)?,
+        StepTarget::Team(team, _) => in_rotation(*team, other)?,
         StepTarget::Everybody => match on_call::team(store, alert.team)? {
             Some(team) => on_call::members(store, &team)?,
             None => Vec::new(),
@@ -223,8 +228,26 @@ pub(super) fn ring(
     Ok((ways, has_webhook || pager.has_counting_device()))
 }
 
+/// For a target that has found nobody: the admins, if the reason is that its people are suspended.
+pub(super) fn admins_instead(
+    store: &Overlay<'_>,
+    alert: &Alert,
+    target: &StepTarget,
+    duty: &Duty,
+) -> Result<Vec<UserName>> {
+    let is_suspended = if *target == StepTarget::OnCall {
+        duty.on_call.as_ref().map_or(Ok(false), |user| suspension::exists(store, user))?
+    } else {
+        on_call::has_suspended_person(store, alert.team)?
+    };
+
+    let mut admins = if is_suspended { on_call::admins(store, &alert.channel)? } else { Vec::new() };
+    admins.truncate(STEP_PEOPLE_MAX);
+    Ok(admins)
+}
+
 /// Returns whether one of the step's people has a device that counts. If a named person cannot be rung, the step rings
-/// everybody instead.
+/// everybody instead. If all its people are suspended, it rings the admins.
 fn fire_step(
     context: &mut Context<'_, '_, '_>,
     alert: &mut Alert,
@@ -236,6 +259,10 @@ fn fire_step(
     if people.is_empty() && target != StepTarget::OnCall {
         target = StepTarget::Everybody;
         people = people_of(context.store, alert, &target, duty)?;
+    }
+
+    if people.is_empty() {
+        people = admins_instead(context.store, alert, &target, duty)?;
     }
 
     let mut rung = Vec::new();

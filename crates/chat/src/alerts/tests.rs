@@ -7,6 +7,7 @@ mod policies;
 mod restores;
 mod silences;
 mod sources;
+mod suspensions;
 mod upkeep;
 
 use crate::testing::prelude::*;

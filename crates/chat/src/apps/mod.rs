@@ -13,10 +13,10 @@ use crate::request::right::Right;
 use crate::sign_in::Concealed;
 use crate::table::failure::Failure;
 use crate::table::family::Family;
-use crate::table::keys::{compose, under};
+use crate::table::keys::{self, compose, under};
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
-use crate::types::caller::{Scope, TokenKind};
+use crate::types::caller::{Scope, TokenHash, TokenKind};
 use crate::types::names::{Label, UserName};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -87,10 +87,15 @@ pub(crate) fn all(store: &Overlay<'_>) -> Result<Vec<AppRecord>> {
     store.records(&under(&compose(Family::App, &[], None), None))
 }
 
-/// A disabled account has no tokens. A weaker token does not count, because an app both reads and posts.
+/// A suspended token does not count. Neither does a weaker one, because an app both reads and posts.
 fn has_token(store: &Overlay<'_>, bot: &UserName) -> Result<bool> {
-    let tokens = accounts::tokens(store, bot)?;
-    Ok(tokens.iter().any(|token| matches!(token.kind, TokenKind::Program { scope: Scope::All, .. })))
+    for hash in store.records::<TokenHash>(&keys::tokens_of(bot))? {
+        let kind = accounts::token(store, &hash)?.map(|token| token.kind);
+        if matches!(kind, Some(TokenKind::Program { scope: Scope::All, .. })) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// Sums up all apps in the record of their job, which `lockstep status` shows.

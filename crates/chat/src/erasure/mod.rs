@@ -6,8 +6,10 @@
 pub mod excerpt;
 
 use crate::accounts::attributes::{self, AccountAttributes};
+use crate::accounts::suspension;
 use crate::files::uploads;
 use crate::imports::records::{self, ImportedPerson};
+use crate::leavers;
 use crate::mail::addresses;
 use crate::messages::ops::remove_content;
 use crate::provisioning;
@@ -187,6 +189,10 @@ impl Operation for EraseProfile {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
         let user = &self.user;
+        if suspension::exists(context.store, user)? {
+            leavers::end_access(context, user)?;
+        }
+
         let mut account = accounts::require_known(context.store, user)?;
         account.display_name = None;
         account.seen_at = None;

@@ -9,7 +9,7 @@ pub mod ops;
 pub mod plan;
 pub mod reads;
 
-use crate::accounts::{self, attributes};
+use crate::accounts::{self, attributes, suspension};
 use crate::files::uploads;
 use crate::inbox::reminders;
 use crate::messages::ops::{Post, PostPart, RichPost, Ticket};
@@ -87,9 +87,15 @@ fn require_current(store: &Overlay<'_>, ticket: &Ticket) -> Result<Scheduled, Fa
     if found.revision == ticket.revision { Ok(found) } else { Err(Refusal::ChangedMeanwhile.into()) }
 }
 
-/// A ticket must be current. A post names a later turn exactly if its ticket's record repeats.
+/// A ticket must be current, and its author must not be suspended. A post names a later turn exactly if its ticket's record repeats.
 pub(crate) fn check_post(store: &Overlay<'_>, post: &RichPost) -> Result<(), Failure> {
     let record = post.ticket().map(|ticket| require_current(store, ticket)).transpose()?;
+    if let Some((ticket, record)) = post.ticket().zip(record.as_ref())
+        && record.destination.channel().is_some()
+    {
+        require(!suspension::exists(store, &ticket.user)?, Refusal::Unauthenticated)?;
+    }
+
     let fits = match record.filter(|record| record.destination.repeat().is_some()) {
         Some(record) => post.next_turn() > Some(record.due_at),
         None => post.next_turn().is_none(),
@@ -213,6 +219,20 @@ pub(crate) fn remind(
         let destination = Destination::LostReminder(channel);
         Scheduled { id: ScheduledId(at), revision: at, due_at, text: Text::deleted(), destination, unsent: None }
             .put(context.store, user)?;
+    }
+    Ok(())
+}
+
+/// Keeps the messages that a thief may have scheduled as unsent ones, which only their author can schedule again.
+pub(crate) fn return_all_of_stolen(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<()> {
+    for old in context.store.records::<Scheduled>(&all_of(user, None))? {
+        if old.destination.channel().is_some() && old.unsent.is_none() {
+            old.remove_record(context.store, user)?;
+            let unsent =
+                Unsent { code: "account_stolen".into(), detail: "somebody else may have used your account".into() };
+            Scheduled { revision: context.at, unsent: Some(unsent), ..old }.put(context.store, user)?;
+            context.emit_list(user, PersonalList::Later);
+        }
     }
     Ok(())
 }

@@ -1,14 +1,15 @@
-//! Ends a person's access. An admin, a guest's date and the company's directory all use `end_access`.
+//! Ends a person's access. An admin, a guest's date and the end of a suspension all use `end_access`.
 //!
-//! Messages, files and memberships of conversations stay. A new password link enables the account again, without its role.
+//! Messages, files and memberships of conversations stay. An admin can bring the account back, without its role.
 
 pub mod first_account;
 pub mod loose_tokens;
 pub mod reads;
 pub mod stolen;
+pub mod suspend;
 
 use crate::accounts::attributes;
-use crate::accounts::{self, audit, links};
+use crate::accounts::{self, audit, links, suspension};
 use crate::groups::{self, roles};
 use crate::mail::addresses;
 use crate::request::context::Context;
@@ -21,6 +22,7 @@ use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::types::audit::AccountChange;
 use crate::types::caller::TokenKind;
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::old_rule::OldRule;
 use crate::types::people::Source;
@@ -32,6 +34,7 @@ use serde::{Deserialize, Serialize};
 /// Ends the password, all tokens, the role, devices, mails, and the links that the user has made or may know.
 pub(crate) fn end_access(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<Done, Failure> {
     let mut account = accounts::require_known(context.store, user)?;
+    let was_suspended = suspend::forget(context.store, user)?;
     account.is_disabled = true;
     account.password = None;
     if !context.replays(OldRule::RemovalKeepsRole) {
@@ -39,8 +42,8 @@ pub(crate) fn end_access(context: &mut Context<'_, '_, '_>, user: &UserName) -> 
     }
     accounts::put(context.store, user, &account);
     accounts::revoke_all(context.store, user, |_| true)?;
-    // A guest has made no link, and has never had the present join link.
-    if !reach::is_guest(context.store, user)? {
+    // Neither a guest nor a suspended person has an open link, or has ever had the present join link.
+    if !was_suspended && !reach::is_guest(context.store, user)? {
         links::revoke_made_by(context, user)?;
     }
     let done = audit::add_and_emit(context, AccountChange::Disabled { user: user.clone() })?;
@@ -52,12 +55,16 @@ pub(crate) fn end_access(context: &mut Context<'_, '_, '_>, user: &UserName) -> 
         roles::forget_admin(context.store, user);
         groups::leave(context, user, |source| matches!(source, Source::Admin | Source::Provider))?;
     }
+    if context.has(Feature::Suspensions) {
+        sign_in::waiting::forget(context.store, user)?;
+        suspend::settle_tokens(context, user)?;
+    }
     Ok(done)
 }
 
 /// A thief may have set the address, the second factor or the identity at the provider.
 fn end_recovery(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<()> {
-    sign_in::disable(context.store, user)?;
+    sign_in::disable(context, user)?;
     addresses::set(context, user, None)
 }
 
@@ -98,7 +105,9 @@ impl Operation for DisableUser {
 
     fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
         let account = accounts::require_known(store, &self.user)?;
-        let is_last = account.is_admin && !accounts::has_other_admin(store, &self.user)?;
+        let is_last = account.is_admin
+            && !suspension::exists(store, &self.user)?
+            && !accounts::has_other_admin(store, &self.user)?;
         if is_last { Err(Refusal::LastAdmin(self.user.clone()).into()) } else { Ok(ChannelName::accounts()) }
     }
 
@@ -112,7 +121,8 @@ impl Operation for DisableUser {
 /// Runs when a guest's timer fires.
 pub(crate) fn end_guest(context: &mut Context<'_, '_, '_>, user: &UserName, due_at: Timestamp) -> Result<(), Failure> {
     let is_due = attributes::of(context.store, user)?.ends_at == Some(due_at);
-    if is_due && accounts::find_active(context.store, user)?.is_some() {
+    let has_access = accounts::find_active(context.store, user)?.is_some();
+    if is_due && (has_access || suspension::exists(context.store, user)?) {
         end_access(context, user)?;
     }
     Ok(())

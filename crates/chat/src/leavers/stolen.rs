@@ -16,8 +16,39 @@ use crate::{push, sign_in};
 use serde::{Deserialize, Serialize};
 
 /// Ends all ways into an account, and makes a password link. It is one operation, so admins can reset their own accounts.
+///
+/// Since cluster version 14, gateways send `ResetStolenSince` instead.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ResetStolen(pub CreatePasswordLink);
+
+impl ResetStolen {
+    pub(crate) fn carry_out<'e>(
+        link: &'e CreatePasswordLink,
+        context: &mut Context<'_, '_, 'e>,
+    ) -> Result<Done, Failure> {
+        accounts::require_active(context.store, &link.user)?;
+        end_credentials(context, &link.user)?;
+        sign_in::record(context, Some(&link.user), SignInAct::StolenReset)?;
+        link.apply(context)
+    }
+}
+
+/// Ends all ways into the account, and the links into other accounts that its thief may know.
+pub(crate) fn end_credentials(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<(), Failure> {
+    let mut account = accounts::require_known(context.store, user)?;
+    account.password = None;
+    accounts::put(context.store, user, &account);
+
+    accounts::revoke_all(context.store, user, |_| true)?;
+    push::put(context.store, user, &[]);
+    end_recovery(context, user)?;
+    // An identity that is only suspended would return with its account.
+    sign_in::identity::disconnect(context.store, user)?;
+    if !reach::is_guest(context.store, user)? {
+        links::revoke_made_by(context, user)?;
+    }
+    Ok(())
+}
 
 impl Operation for ResetStolen {
     type Output = Done;
@@ -42,22 +73,7 @@ impl Operation for ResetStolen {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        let user = &self.0.user;
-        let mut account = accounts::require_active(context.store, user)?;
-        account.password = None;
-        accounts::put(context.store, user, &account);
-
-        accounts::revoke_all(context.store, user, |_| true)?;
-        push::put(context.store, user, &[]);
-        end_recovery(context, user)?;
-        // An identity that is only suspended resumes when a directory activates the person.
-        sign_in::identity::disconnect(context.store, user)?;
-        if !reach::is_guest(context.store, user)? {
-            links::revoke_made_by(context, user)?;
-        }
-
-        sign_in::record(context, Some(user), SignInAct::StolenReset)?;
-        self.0.apply(context)
+        Self::carry_out(&self.0, context)
     }
 }
 

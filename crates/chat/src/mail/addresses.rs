@@ -12,9 +12,10 @@ use crate::table::failure::{Failure, require};
 use crate::table::family::Family;
 use crate::table::keys::{compose, under};
 use crate::table::kv::Result;
-use crate::table::overlay::{Overlay, encode};
+use crate::table::overlay::{Overlay, decode, encode};
 use crate::types::audit::AccountChange;
 use crate::types::caller::TokenKind;
+use crate::types::feature::Feature;
 use crate::types::model::PAGE_MAX;
 use crate::types::names::{ChannelName, EmailAddress, UserName};
 use crate::types::refusal::Refusal;
@@ -27,6 +28,25 @@ fn key(address: &EmailAddress) -> Vec<u8> {
 /// Marks an address that a removed account had.
 pub(crate) fn removed_key(address: &EmailAddress) -> Vec<u8> {
     compose(Family::FormerAddress, &[&address.as_str().to_ascii_lowercase()], None)
+}
+
+/// Since cluster version 14, the mark names the account.
+pub(crate) fn mark_removed(context: &mut Context<'_, '_, '_>, address: &EmailAddress, user: &UserName) {
+    let value = if context.has(Feature::Suspensions) { encode(user) } else { Vec::new() };
+    context.store.put(removed_key(address), value);
+}
+
+/// The removed account that had this address, if that is known.
+pub(crate) fn former_owner(store: &Overlay<'_>, address: &EmailAddress) -> Result<Option<UserName>> {
+    let key = removed_key(address);
+    store.get(&key)?.filter(|value| !value.is_empty()).map(|value| decode(&key, &value)).transpose()
+}
+
+/// Parts the address from an account that has or had it, so that its new owner can get another account.
+pub(crate) fn release(context: &mut Context<'_, '_, '_>, user: &UserName, address: &EmailAddress) -> Result<()> {
+    context.store.delete(removed_key(address));
+    context.store.delete(invited_key(address));
+    set(context, user, None)
 }
 
 fn invited_key(address: &EmailAddress) -> Vec<u8> {
@@ -214,6 +234,11 @@ pub(crate) fn forget(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
     for (key, invitee) in store.pairs(&under(&compose(Family::InvitedAddress, &[], None), None))? {
         if invitee == encode(user) {
             store.delete(key);
+        }
+    }
+    for (key, former_owner) in store.pairs(&under(&compose(Family::FormerAddress, &[], None), None))? {
+        if former_owner == encode(user) {
+            store.put(key, Vec::new());
         }
     }
     links::forget(store, user);

@@ -2,7 +2,9 @@
 //!
 //! They write only where a record of on-call exists, so entries of earlier cluster versions apply as they did.
 
-use crate::on_call::{self, AlertTask, AlertTimer, DeviceAddress, OnCallTeam, ROTATION_PEOPLE_MAX, Rotation, pagers};
+use crate::on_call::{
+    self, AlertTask, AlertTimer, DeviceAddress, OnCallTeam, ROTATION_PEOPLE_MAX, Rotation, pagers, sources,
+};
 use crate::request::context::Context;
 use crate::table::family::Family;
 use crate::table::keys;
@@ -66,6 +68,25 @@ pub(crate) fn drop_leaver(context: &mut Context<'_, '_, '_>, user: &UserName) ->
         }
         on_call::request_review(context, team.id)?;
         save(context, team);
+    }
+    Ok(())
+}
+
+/// Asks the admins to replace the secrets that the user knows. The sources go on, because monitoring must not stop.
+pub(crate) fn name_known_sources(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
+    for source in sources::made_by(store, user)? {
+        AccountNotice::SourceKnown(user.clone(), source.id, source.name).tell_admins(store);
+    }
+    Ok(())
+}
+
+/// Lets each team of a suspended person check its open alerts, which that person may have acknowledged.
+pub(crate) fn follow_suspension(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<()> {
+    for team in on_call::all_teams(context.store)? {
+        if team.named_people().any(|named| named == user) {
+            on_call::request_review(context, team.id)?;
+            context.emit(Change::OnCallChanged { channel: team.channel });
+        }
     }
     Ok(())
 }

@@ -8,6 +8,7 @@
 //! | `group`, id of a team | the `created_at` of its group |
 //! | `source`, id | the source |
 //! | `sources`, id of a team, id | the id of that source |
+//! | `maker`, id of a source | the user who has got its present secret, if that is known |
 //! | `secret`, hash | the id of the source that has this secret |
 //! | `ended`, id of a source, slot | the hash of a key and an instance that the source has resolved in cluster version 12, and the time |
 //! | `over`, id of a source, slot | the end of a member |

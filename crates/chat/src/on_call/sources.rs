@@ -1,11 +1,15 @@
 //! Stores the sources of alerts, with the index of their secrets and the deadlines of heartbeats.
 
 use crate::on_call::{AlertSource, AlertTask, AlertTimer, id_key, range, secret_key};
+use crate::request::context::Context;
 use crate::table::family::Family;
 use crate::table::keys::under;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
+use crate::types::feature::Feature;
 use crate::types::ids::{SourceId, TeamId};
+use crate::types::names::UserName;
+use crate::types::on_call::SourceFormat;
 use crate::types::packed::Packed;
 use crate::types::time::Timestamp;
 
@@ -53,6 +57,24 @@ pub(super) fn set_secret(store: &mut Overlay<'_>, source: &mut AlertSource, secr
     Ok(())
 }
 
+/// Runs after the caller has got a new secret of the source. Nobody else ever sees it.
+pub(super) fn record_maker(context: &mut Context<'_, '_, '_>, source: &AlertSource) {
+    if context.has(Feature::Suspensions) && source.format != SourceFormat::Problems {
+        context.store.put(id_key(Family::SourceMaker, source.id), encode(context.user));
+    }
+}
+
+/// The sources whose present secrets this user has got.
+pub(super) fn made_by(store: &Overlay<'_>, user: &UserName) -> Result<Vec<AlertSource>> {
+    let mut made = Vec::new();
+    for source in all_sources(store)? {
+        if store.read::<UserName>(&id_key(Family::SourceMaker, source.id))?.as_ref() == Some(user) {
+            made.push(source);
+        }
+    }
+    Ok(made)
+}
+
 /// Moves the timer of a heartbeat. The caller stores the source.
 pub(crate) fn set_deadline(store: &mut Overlay<'_>, source: &mut AlertSource, due_at: Option<Timestamp>) {
     AlertTask::Heartbeat { source: source.id, team: source.team }.reschedule(store, source.due_at, due_at);
@@ -91,6 +113,7 @@ pub(super) fn remove_source(store: &mut Overlay<'_>, mut source: AlertSource) ->
         delete_all(store, family, source.id)?;
     }
     store.delete(secret_key(Family::SourceSecret, &source.secret));
+    store.delete_if_present(id_key(Family::SourceMaker, source.id))?;
     store.delete(listed_key(&source));
     store.delete(id_key(Family::Source, source.id));
     Ok(())

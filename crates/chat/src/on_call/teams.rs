@@ -1,14 +1,15 @@
 //! Finds on-call teams and their people, and decides who may change a team.
 
-use crate::accounts::{self, attributes};
+use crate::accounts::{self, Record, attributes, suspension};
 use crate::channels::conversations;
 use crate::groups::{self, Group};
 use crate::on_call::{OnCallSettings, OnCallTeam, id_key, key, range};
 use crate::request::reach::{self, Reader};
 use crate::request::right::Right;
 use crate::table::family::Family;
+use crate::table::keys;
 use crate::table::kv::Result;
-use crate::table::overlay::{Overlay, encode};
+use crate::table::overlay::{Overlay, decode, encode};
 use crate::types::ids::TeamId;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::time::Timestamp;
@@ -50,20 +51,62 @@ pub(super) fn group_of(store: &Overlay<'_>, team: &OnCallTeam) -> Result<Option<
     Ok(group.filter(|group| group.key == team.group && Some(group.created_at) == created_at))
 }
 
-/// The members who can be rung, by name. Without a group, the people of the rotation are the members.
-pub(crate) fn members(store: &Overlay<'_>, team: &OnCallTeam) -> Result<Vec<UserName>> {
-    let listed = match group_of(store, team)? {
-        Some(group) => groups::all_members(store, &group.key)?,
-        None => team.rotation.people.clone(),
-    };
+/// Without a group, the people of the rotation are the members.
+fn listed_members(store: &Overlay<'_>, team: &OnCallTeam) -> Result<Vec<UserName>> {
+    match group_of(store, team)? {
+        Some(group) => groups::all_members(store, &group.key),
+        None => Ok(team.rotation.people.clone()),
+    }
+}
 
+/// The members who can be rung, by name.
+pub(crate) fn members(store: &Overlay<'_>, team: &OnCallTeam) -> Result<Vec<UserName>> {
     let mut members = Vec::new();
-    for user in BTreeSet::from_iter(listed) {
+    for user in BTreeSet::from_iter(listed_members(store, team)?) {
         if members.len() < MEMBERS_MAX && can_ring(store, &team.channel, &user)? {
             members.push(user);
         }
     }
     Ok(members)
+}
+
+/// Whether a member, or somebody whom the schedule or the policy names, is suspended.
+pub(crate) fn has_suspended_person(store: &Overlay<'_>, id: TeamId) -> Result<bool> {
+    let Some(team) = team(store, id)? else { return Ok(false) };
+    for user in listed_members(store, &team)?.iter().chain(team.named_people()) {
+        if suspension::exists(store, user)? {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// The person who takes this user's turn: the user, or for a suspended one the next person of the rotation who can be rung.
+pub(crate) fn stand_in(store: &Overlay<'_>, id: TeamId, user: &UserName) -> Result<UserName> {
+    if suspension::exists(store, user)?
+        && let Some(team) = team(store, id)?
+    {
+        let people = &team.rotation.people;
+        let place = people.iter().position(|other| other == user).unwrap_or_default();
+        for other in people.iter().cycle().skip(place).take(people.len()) {
+            if can_ring(store, &team.channel, other)? {
+                return Ok(other.clone());
+            }
+        }
+    }
+    Ok(user.clone())
+}
+
+/// The admins who can be rung for an alert in this channel. Reads all accounts.
+pub(crate) fn admins(store: &Overlay<'_>, channel: &ChannelName) -> Result<Vec<UserName>> {
+    let mut admins = Vec::new();
+    for (key, value) in store.pairs(&keys::accounts(None))? {
+        let user = keys::name_of(&key, 0, UserName::new)?;
+        if decode::<Record>(&key, &value)?.is_admin && can_ring(store, channel, &user)? {
+            admins.push(user);
+        }
+    }
+    Ok(admins)
 }
 
 /// The members, and all whom the schedule or the policy names. Sorted by name.

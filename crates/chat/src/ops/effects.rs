@@ -7,12 +7,13 @@ use crate::accounts::attributes::AccountAttribute;
 use crate::groups::roles;
 use crate::imports::update;
 use crate::inbox::{arrivals, keywords};
+use crate::leavers::suspend;
 use crate::mail::addresses;
 use crate::mail::link_notices;
 use crate::ops::{
     Action, AddUser, AppChange, ChangeApp, ChangeFactor, ChangeOnCallTeam, ChangePager, ChangePasskeys, ChangeUser,
     CreatePasswordLink, DisableUser, EraseProfile, NoteOnCall, OnCallNote, Post, PostPart, RemoveFile, ResetStolen,
-    RevokeToken, RichPost, SetAccountAttribute, SetReach, SignOn, UseJoinLink, UsePasswordLink,
+    ResetStolenSince, RevokeToken, RichPost, SetAccountAttribute, SetReach, SignOn, UseJoinLink, UsePasswordLink,
 };
 use crate::provisioning::withheld;
 use crate::request::context::Context;
@@ -22,8 +23,8 @@ use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::types::audit::AccountChange;
 use crate::types::old_rule::OldRule;
-use crate::types::people::Reach;
-use crate::{alerts, drafts, guests, later, leavers, on_call, provisioning, sidebar, sign_in, team};
+use crate::types::people::{PeopleAct, Reach};
+use crate::{accounts, alerts, drafts, guests, later, leavers, on_call, provisioning, sidebar, sign_in, team};
 
 type Followed = Result<(), Failure>;
 
@@ -69,6 +70,11 @@ pub(super) fn follow_stolen_reset(ResetStolen(link): &ResetStolen, context: &mut
     begin_recovery(link, context)
 }
 
+pub(super) fn follow_theft(reset: &ResetStolenSince, context: &mut Context<'_, '_, '_>) -> Followed {
+    let has_link = accounts::find_active(context.store, &reset.link.user)?.is_some();
+    if has_link { begin_recovery(&reset.link, context) } else { Ok(()) }
+}
+
 pub(super) fn settle_admin(set: &SetReach, context: &mut Context<'_, '_, '_>) -> Followed {
     roles::settle_admin(context, &set.user)?;
     Ok(())
@@ -92,6 +98,11 @@ pub(super) fn own_admin_role(changed: &ChangeUser, context: &mut Context<'_, '_,
 
 pub(super) fn follow_app(app: &ChangeApp, context: &mut Context<'_, '_, '_>) -> Followed {
     let bot = &app.name;
+    // New secrets resume a suspended app, and a removed one needs no decision any more.
+    if matches!(*app.change, AppChange::Add { .. } | AppChange::Renew(_) | AppChange::Remove) {
+        suspend::forget(context.store, bot)?;
+    }
+
     if !context.replays(OldRule::BotKeepsAccess) && matches!(*app.change, AppChange::Renew(_) | AppChange::Remove) {
         leavers::revoke_other_bot_access(context, bot)?;
         later::remove_all(context.store, bot)?;
@@ -140,6 +151,7 @@ pub(super) fn keep_file_from_imports(removed: &RemoveFile, context: &mut Context
 
 pub(super) fn erase_person(erased: &EraseProfile, context: &mut Context<'_, '_, '_>) -> Followed {
     let user = &erased.user;
+    follow_removals(context)?; // The erasure of a suspended person has removed them only now.
     withheld::destroy(context.store, user)?;
     drafts::remove_all(context.store, user)?;
     sidebar::remove(context.store, user);
@@ -190,15 +202,26 @@ pub(super) fn follow_own_devices<O>(_: &O, context: &mut Context<'_, '_, '_>) ->
     Ok(on_call::hooks::follow_devices(context, context.user)?)
 }
 
-/// Several operations can end a person's access, and each of them emits this event.
+/// Several operations can remove or suspend a person, and each of them emits one of these events.
 fn follow_removals(context: &mut Context<'_, '_, '_>) -> Result<()> {
     let mut leavers = Vec::new();
+    let mut suspended = Vec::new();
     for event in context.events.iter().rev().take_while(|event| event.at == context.at) {
-        if let Some(AccountChange::Disabled { user }) = event.change.account() {
+        let change = event.change.account();
+        if let Some(AccountChange::Disabled { user }) = change {
             leavers.push(user.clone());
+        } else if let Some(AccountChange::People { user, act: PeopleAct::Suspended }) = change {
+            suspended.push(user.clone());
         }
     }
 
+    for user in suspended.iter().chain(&leavers) {
+        on_call::hooks::name_known_sources(context.store, user)?;
+    }
+    for user in &suspended {
+        on_call::hooks::follow_suspension(context, user)?;
+        alerts::forget(context, user)?;
+    }
     for user in &leavers {
         later::remove_all(context.store, user)?;
         on_call::hooks::drop_leaver(context, user)?;

@@ -1,6 +1,7 @@
 //! Fires a timer of any feature.
 
 use crate::later;
+use crate::leavers::suspend;
 use crate::messages::streams;
 use crate::polls;
 use crate::provisioning::withheld;
@@ -8,6 +9,7 @@ use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
+use crate::sign_in::waiting;
 use crate::table::failure::{Failure, require};
 use crate::table::overlay::Overlay;
 use crate::threads::deleted;
@@ -59,6 +61,8 @@ impl Operation for FireTimer {
             Task::EndSession(user, id) => passkeys::session::end(context, user, *id)?,
             Task::DestroyWithheld(user) => withheld::destroy(context.store, user)?,
             Task::CountDeletedReplies(channel, first) => deleted::count_from(context, (channel.clone(), *first))?,
+            Task::EndSuspension(user) => suspend::expire(context, user, self.timer.due_at)?,
+            Task::EndWait(user) => waiting::end_wait(context.store, user).map(drop)?,
             Task::Send(..) | Task::Tell(..) => {}
         }
         Ok(context.done())

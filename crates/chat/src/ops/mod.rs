@@ -60,7 +60,6 @@ pub use crate::passkeys::session::{PasskeyAssertion, UsePasskey};
 pub use crate::polls::ops::*;
 pub use crate::previews::{AddPreview, FetchedPreview, RemovePreview};
 pub use crate::provisioning::ops::*;
-pub use crate::provisioning::withheld::BringBack;
 pub use crate::push::{AddDevice, ProposePushKey, RemoveDevice};
 pub use crate::reactions::ops::*;
 pub use crate::request::operation::Done;
@@ -69,7 +68,10 @@ pub use crate::sidebar::SaveSidebar;
 pub use crate::sign_in::factor::ChangeFactor;
 pub use crate::sign_in::identity::SignOn;
 pub use crate::sign_in::rules::ChangeSignIn;
+pub use crate::sign_in::waiting::AwaitConfirmation;
 pub use crate::stars::ops::*;
+pub use crate::suspensions::ops::{BringBack, ConfirmPerson};
+pub use crate::suspensions::theft::ResetStolenSince;
 pub use crate::team::ChangeTeam;
 pub use crate::unread::ops::*;
 pub use crate::vault::WriteVault;
@@ -390,6 +392,9 @@ operations! {
     ImportDescription,
     GrowFile since 14,
     DeleteFirstAccount since 14,
+    ResetStolenSince since 14 rule own_password_if_active effect follow_theft,
+    AwaitConfirmation since 14,
+    ConfirmPerson since 14,
 }
 
 impl Action {

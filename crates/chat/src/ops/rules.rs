@@ -11,7 +11,7 @@ use crate::mail::addresses::EmailChange;
 use crate::ops::{
     Action, AddDevice, AddGuest, AddUser, AppChange, ChangeApp, ChangeChannel, ChangeEmail, ChangeOnCallTeam,
     ChangeUser, CreatePasswordLink, DeleteMessage, EditMessage, LimitApp, OnCallChange, RemoveChannel, RequestReset,
-    ResetStolen, RichEdit, SetAccountAttribute, SignOn, UseJoinLink,
+    ResetStolen, ResetStolenSince, RichEdit, SetAccountAttribute, SignOn, UseJoinLink,
 };
 use crate::request::operation::Operation;
 use crate::request::reach::{self, Reader};
@@ -23,7 +23,7 @@ use crate::types::names::UserName;
 use crate::types::old_rule::OldRule;
 use crate::types::on_call::OnCallRefusal;
 use crate::types::people::{PeopleRefusal, Reach, Source};
-use crate::{alerts, guests, later, on_call, provisioning};
+use crate::{accounts, alerts, guests, later, on_call, provisioning};
 
 type Checked = Result<(), Failure>;
 
@@ -84,10 +84,19 @@ pub(super) fn no_reset_past_directory(reset: &RequestReset, store: &Overlay<'_>,
     provisioning::require_unmanaged(store, &reset.account(store)?.0, |listing| listing.source == Source::Ldap)
 }
 
-/// A thief who knows the password of LDAP would simply sign in again.
 pub(super) fn own_password(ResetStolen(link): &ResetStolen, store: &Overlay<'_>, _: &UserName) -> Checked {
-    let is_of_ldap = provisioning::find(store, &link.user)?.is_some_and(|listing| listing.source == Source::Ldap);
-    require(!is_of_ldap, PeopleRefusal::PasswordOfLdap(link.user.clone()).into())
+    require_own_password(store, &link.user)
+}
+
+pub(super) fn own_password_if_active(reset: &ResetStolenSince, store: &Overlay<'_>, _: &UserName) -> Checked {
+    let user = &reset.link.user;
+    if accounts::find_active(store, user)?.is_some() { require_own_password(store, user) } else { Ok(()) }
+}
+
+/// A thief who knows the password of LDAP would simply sign in again.
+fn require_own_password(store: &Overlay<'_>, user: &UserName) -> Checked {
+    let is_of_ldap = provisioning::find(store, user)?.is_some_and(|listing| listing.source == Source::Ldap);
+    require(!is_of_ldap, PeopleRefusal::PasswordOfLdap(user.clone()).into())
 }
 
 pub(super) fn changeable_user(changed: &ChangeUser, store: &Overlay<'_>, _: &UserName) -> Checked {

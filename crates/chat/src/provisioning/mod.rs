@@ -1,8 +1,8 @@
 //! The people whom the company's directory lists, through SCIM or LDAP.
 //!
 //! A person is matched by the stable id, then by a confirmed address, and never by a name. The account then follows the
-//! *listing*: its name, its address, and whether it has access. An admin's block and a guest's passed date win over the
-//! listing. Even the last admin loses access, because an operator can always make another one.
+//! *listing*: its name and its address. An inactive person is suspended, and `returns.rs` has the way back. Even the last
+//! admin loses access, because an operator can always make another one.
 //!
 //! | key, after `G` `listed` | value |
 //! | --- | --- |
@@ -15,6 +15,7 @@
 mod address;
 pub mod ops;
 pub mod reads;
+pub(crate) mod returns;
 pub mod withheld;
 
 use crate::accounts::attributes;
@@ -28,6 +29,7 @@ use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::audit::AccountChange;
 use crate::types::events::Change;
+use crate::types::feature::Feature;
 use crate::types::names::{EmailAddress, Label, UserName};
 use crate::types::people::{PeopleAct, PeopleRefusal, Source};
 use crate::{guests, leavers, sign_in};
@@ -52,7 +54,7 @@ pub struct Listing {
     pub user: UserName,
     pub source: Source,
     pub person: Person,
-    /// An admin has ended the access, or must confirm the person's identity.
+    /// An admin has ended the access.
     pub is_blocked: bool,
 }
 
@@ -94,7 +96,7 @@ pub(crate) fn block(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
     find(store, user)?.map_or(Ok(()), |listing| Listing { is_blocked: true, ..listing }.put(store))
 }
 
-/// Runs after a password link, which has enabled the account. A group may have made the person a guest meanwhile.
+/// Runs after a password link, which enables an account before cluster version 14. A group may have made the person a guest meanwhile.
 pub(crate) fn after_link(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<(), Failure> {
     let Some(listing) = find(context.store, user)?.filter(|listing| listing.is_blocked) else { return Ok(()) };
     Listing { is_blocked: false, ..listing }.put(context.store)?;
@@ -143,11 +145,16 @@ impl Listing {
     /// Makes the account agree with this listing.
     fn reconcile(&self, context: &mut Context<'_, '_, '_>) -> Result<(), Failure> {
         let former = attributes::of(context.store, &self.user)?.email;
-        self.update_account(context)?;
+        if context.has(Feature::Suspensions) {
+            self.follow(context)?;
+        } else {
+            self.follow_in_version_13(context)?;
+        }
         Ok(former.map_or(Ok(()), |former| address::pass_on(context, self.source, &former))?)
     }
 
-    fn update_account(&self, context: &mut Context<'_, '_, '_>) -> Result<(), Failure> {
+    /// A deactivation removes the person, and a reactivation enables the account.
+    fn follow_in_version_13(&self, context: &mut Context<'_, '_, '_>) -> Result<(), Failure> {
         let user = &self.user;
         let mut account = accounts::require_known(context.store, user)?;
         if self.person.name.is_some() && account.display_name != self.person.name {

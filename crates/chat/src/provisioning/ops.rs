@@ -1,17 +1,21 @@
 //! Follow the company's directory, and end an admin's block.
 
-use super::{Listing, Person, blocked_key, find, forget, id_key, login_key, withheld};
+use super::{Listing, Person, blocked_key, find, forget, id_key, login_key, returns, withheld};
+use crate::accounts::suspension::SuspensionReason;
 use crate::accounts::{self, Record, attributes, audit};
+use crate::leavers::suspend;
 use crate::mail::addresses;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::reach;
 use crate::request::right::Right;
+use crate::sign_in::waiting;
 use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::audit::AccountChange;
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::old_rule::OldRule;
 use crate::types::people::{PeopleRefusal, Reach, Source};
@@ -29,11 +33,11 @@ pub enum PersonChange {
     List { person: Person, wish: UserName, is_guest: bool },
     /// Replaces the listing of an account. It is refused with `LeaseLost` unless `replaces` is its present `data`.
     Update { person: Person, user: UserName, is_guest: bool, replaces: String },
-    /// Ends the access, and forgets the listing. A later listing of the same person gets a new account.
+    /// Suspends the account, and forgets the listing.
     Delete(UserName),
     /// Hands the account over to the admins, as it is.
     Release(UserName),
-    /// Blocks an account whose listing may now be another person's. Unlike an admin's block, it withholds the access.
+    /// Blocks an account whose listing may now be another person's. Only a cluster of version 13 needs it.
     Hold(UserName),
 }
 
@@ -97,7 +101,8 @@ impl PersonChange {
             (Self::Delete(_), Some(known)) => {
                 withheld::keep(context, source, &user)?;
                 Listing { is_blocked: true, ..known }.reconcile(context)?;
-                groups::leave(context, &user, |_| true)?;
+                let keeps_other_groups = context.has(Feature::Suspensions);
+                groups::leave(context, &user, |of_group| !keeps_other_groups || of_group == source)?;
                 Ok(forget(context.store, &user)?)
             }
             (Self::Release(_), Some(known)) => {
@@ -142,6 +147,9 @@ fn adopt(
     if let Some(mut account) = accounts::find(context.store, user)? {
         account.password.take_if(|_| source == Source::Ldap);
         accounts::put(context.store, user, &account);
+        if context.has(Feature::Suspensions) && waiting::is_unconfirmed(context.store, user)? {
+            suspend::begin(context, user, SuspensionReason::Unconfirmed)?;
+        }
         return Ok(());
     }
     let mut account = Record::new(context.at, false);
@@ -202,7 +210,8 @@ impl Operation for ChangePeople {
     }
 }
 
-/// Lets the directory decide again whether a person has access. It also ends the wait after a guest's new date.
+/// Ends an admin's block, and resumes the account if the directory lists its person as active.
+/// It also ends the wait after a guest's new date.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct UnblockUser {
     pub user: UserName,
@@ -240,6 +249,11 @@ impl Operation for UnblockUser {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let listing = self.listing(context.store)?;
         listing.put(context.store)?;
-        listing.reconcile(context).map(|()| context.done())
+        if context.has(Feature::Suspensions) {
+            returns::follow_unblock(context, &listing)?;
+        } else {
+            listing.reconcile(context)?;
+        }
+        Ok(context.done())
     }
 }

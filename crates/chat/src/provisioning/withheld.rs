@@ -1,15 +1,15 @@
-//! Keeps for a week what a deactivation by SCIM takes: the role, the password, the passkeys and the tokens.
+//! Keeps for a week what a deactivation by SCIM takes in cluster version 13: the role, the password, passkeys and tokens.
 //!
-//! None of it works meanwhile. Only an admin brings it back, by name, because whoever controls the directory could
-//! otherwise revive a stolen token. A block, an erasure and the reset of a stolen account destroy it.
+//! Later versions suspend the account instead, and only return or destroy the records that are left. A block, an erasure
+//! and the reset of a stolen account destroy such a record at once.
 
 use super::find;
+use crate::accounts;
 use crate::accounts::ops::set_admin;
-use crate::accounts::{self, audit};
+use crate::accounts::suspension::{self, Suspension, SuspensionReason};
 use crate::groups::roles;
+use crate::leavers::suspend;
 use crate::request::context::Context;
-use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::reach;
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
@@ -20,14 +20,15 @@ use crate::table::keys::{self, compose, under};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::timers::{Task, Timer};
-use crate::types::audit::AccountChange;
 use crate::types::caller::TokenHash;
 use crate::types::events::Change;
-use crate::types::names::{ChannelName, Password, UserName};
+use crate::types::feature::Feature;
+use crate::types::names::{Password, UserName};
 use crate::types::old_rule::OldRule;
-use crate::types::people::{PeopleAct, PeopleRefusal, Source};
+use crate::types::people::{PeopleRefusal, Source};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 const WEEK_US: u64 = 7 * 24 * 3_600 * 1_000_000;
 
@@ -116,7 +117,7 @@ pub(crate) fn destroy(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
 
 /// Runs before the directory ends an access. A second wrong run must not replace what the first one has taken.
 pub(super) fn keep(context: &mut Context<'_, '_, '_>, source: Source, user: &UserName) -> Result<()> {
-    if source != Source::Scim || context.replays(OldRule::NoWithheldAccess) {
+    if source != Source::Scim || context.has(Feature::Suspensions) || context.replays(OldRule::NoWithheldAccess) {
         return Ok(());
     }
 
@@ -144,67 +145,52 @@ pub(super) fn keep(context: &mut Context<'_, '_, '_>, source: Source, user: &Use
     Ok(())
 }
 
+pub(crate) fn exists(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
+    store.has(&key(user))
+}
+
+pub(crate) fn until(store: &Overlay<'_>, user: &UserName) -> Result<Option<Timestamp>> {
+    Ok(store.read::<Record>(&key(user))?.map(|record| record.until))
+}
+
+/// The conditions of `BringBack` in cluster version 13.
+pub(crate) fn require_returnable(store: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
+    let account = accounts::require_known(store, user)?;
+    require(exists(store, user)?, PeopleRefusal::NothingWithheld(user.clone()).into())?;
+    require(!account.is_disabled, PeopleRefusal::StillInactive(user.clone()).into())
+}
+
 /// Gives an active person back what SCIM has taken. A password or a passkey that the person has got since stays.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct BringBack {
-    pub user: UserName,
+pub(crate) fn give_back(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<(), Failure> {
+    let Some(record) = take(context.store, user)? else { return Ok(()) };
+
+    // A person of LDAP has only the password of LDAP.
+    let is_of_ldap = find(context.store, user)?.is_some_and(|listing| listing.source == Source::Ldap);
+    if !is_of_ldap && Credentials::of(context.store, user)?.is_empty() {
+        let mut account = accounts::require_known(context.store, user)?;
+        account.password = record.credentials.password;
+        accounts::put(context.store, user, &account);
+        put_back(context.store, record.credentials.factor_and_passkeys);
+        context.emit(Change::UserChanged { user: user.clone() });
+    }
+
+    put_back(context.store, record.tokens.concat());
+    if context.has(Feature::Suspensions) {
+        suspend::settle_tokens(context, user)?;
+    }
+    if record.is_admin && !reach::is_guest(context.store, user)? {
+        roles::forget_admin(context.store, user);
+        set_admin(context, user, true)?;
+    }
+    Ok(())
 }
 
-impl Operation for BringBack {
-    type Output = Done;
-
-    const GUESTS: Guests<Self> = Guests::LikeMembers;
-    const ASSISTANTS: Assistants<Self> = Assistants::Refused;
-    const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
-    const CHANNEL: NamedChannel<Self> = NamedChannel::None;
-    const NEW_CHANNEL: NewChannel = NewChannel::Never;
-
-    fn request_identity(&self) -> Vec<u8> {
-        whole_request(b"BringBack", self)
-    }
-
-    fn right(&self) -> Right<'_> {
-        Right::Admin
-    }
-
-    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
-        let account = accounts::require_known(store, &self.user)?;
-        require(store.has(&key(&self.user))?, PeopleRefusal::NothingWithheld(self.user.clone()).into())?;
-        require(!account.is_disabled, PeopleRefusal::StillInactive(self.user.clone()).into())?;
-        Ok(ChannelName::accounts())
-    }
-
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        let user = &self.user;
-        self.validate(context.store, context.user)?;
-        let record =
-            take(context.store, user)?.ok_or_else(|| Failure::from(PeopleRefusal::NothingWithheld(user.clone())))?;
-
-        // A person of LDAP has only the password of LDAP.
-        let is_of_ldap = find(context.store, user)?.is_some_and(|listing| listing.source == Source::Ldap);
-        if !is_of_ldap && Credentials::of(context.store, user)?.is_empty() {
-            let mut account = accounts::require_known(context.store, user)?;
-            account.password = record.credentials.password;
-            accounts::put(context.store, user, &account);
-            put_back(context.store, record.credentials.factor_and_passkeys);
-            context.emit(Change::UserChanged { user: user.clone() });
-        }
-
-        put_back(context.store, record.tokens.concat());
-        if record.is_admin && !reach::is_guest(context.store, user)? {
-            roles::forget_admin(context.store, user);
-            set_admin(context, user, true)?;
-        }
-        audit::add_and_emit(context, AccountChange::People { user: user.clone(), act: PeopleAct::BroughtBack })
-    }
-}
-
-/// The things that [`BringBack`] would return to one person.
+/// The things that `BringBack` would return to one person.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WithheldAccess {
     pub user: UserName,
     pub until: Timestamp,
-    /// The directory has brought the account back.
+    /// The directory lists the person as active again.
     pub is_active: bool,
     pub is_admin: bool,
     /// A password, or passkeys.
@@ -212,7 +198,7 @@ pub struct WithheldAccess {
     pub tokens: u32,
 }
 
-/// All people with withheld access, by name.
+/// All people whom a directory has suspended, or whose access is withheld, by name.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadWithheld;
 
@@ -226,19 +212,42 @@ impl Read for ReadWithheld {
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
-        let mut all = Vec::new();
+        let mut all = BTreeMap::new();
+        for Suspension { user, reasons, until } in suspension::all(store)? {
+            let Some(until) = until else { continue };
+            if !reasons.contains(&SuspensionReason::Directory) {
+                continue;
+            }
+
+            let access = WithheldAccess {
+                is_active: is_listed_as_active(store, &user)?,
+                is_admin: accounts::require_known(store, &user)?.is_admin,
+                has_credentials: !Credentials::of(store, &user)?.is_empty(),
+                tokens: lasting_tokens(store, &user)?.len() as u32,
+                until,
+                user: user.clone(),
+            };
+            all.insert(user, access);
+        }
+
         for record in store.records::<Record>(&under(&compose(Family::Withheld, &[], None), None))? {
-            all.push(WithheldAccess {
-                is_active: accounts::find_active(store, &record.user)?.is_some(),
+            let user = record.user;
+            let access = WithheldAccess {
+                is_active: accounts::find_active(store, &user)?.is_some() || is_listed_as_active(store, &user)?,
                 is_admin: record.is_admin,
                 has_credentials: !record.credentials.is_empty(),
                 tokens: record.tokens.len() as u32,
                 until: record.until,
-                user: record.user,
-            });
+                user: user.clone(),
+            };
+            all.insert(user, access);
         }
-        Ok(all)
+        Ok(all.into_values().collect())
     }
+}
+
+fn is_listed_as_active(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
+    find(store, user)?.map_or(Ok(false), |listing| listing.admits(store))
 }
 
 #[cfg(test)]

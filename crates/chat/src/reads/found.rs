@@ -59,6 +59,7 @@ use crate::restoring::record::{AccessDigest, AccessPage};
 use crate::search::ranked::{Hits, Ranked, Resume};
 use crate::sidebar::Sidebar;
 use crate::sign_in::{Concealed, SignInState};
+use crate::suspensions::reads::Suspensions;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::team::Team;
@@ -247,6 +248,7 @@ found! {
     Namesakes(Namesakes) as plain,
     AccessDigest(Option<AccessDigest>) as plain,
     AccessPage(AccessPage) as plain,
+    Suspensions(Suspensions) as plain,
 }
 
 impl Found {

@@ -67,6 +67,7 @@ pub use crate::search::reads::*;
 pub use crate::sidebar::ReadSidebar;
 pub use crate::sign_in::ReadSignIn;
 pub use crate::stars::reads::*;
+pub use crate::suspensions::reads::{ReadSuspensions, SuspendedAccount, Suspensions, WaitingPerson};
 pub use crate::team::{ReadHasPreviews, ReadMailTextHidden, ReadTeam, ReadTeamName};
 pub use crate::threads::reads::*;
 pub use crate::timers::ReadTimers;
@@ -344,6 +345,7 @@ reads! {
     LacksAccounts(ReadLacksAccounts) since 14 unsimulated,
     AccessDigest(ReadAccessDigest) since 14 unsimulated,
     AccessPage(ReadAccessPage) since 14 unsimulated,
+    Suspensions(ReadSuspensions) since 14 unsimulated,
 }
 
 impl Query {

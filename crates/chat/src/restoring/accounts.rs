@@ -2,7 +2,7 @@
 //!
 //! They disagree only if an earlier restore has made them diverge. An admin then decides about the account.
 
-use crate::accounts::{self, Account};
+use crate::accounts::{self, Account, suspension};
 use crate::channels::memberships;
 use crate::request::context::Context;
 use crate::table::failure::Failure;
@@ -42,7 +42,7 @@ pub(super) fn settle(
             differences.extend(difference(backup, newer, user)?.map(|difference| (difference, user.clone())));
         }
 
-        if accounts::find_active(context.store, user)?.is_none() {
+        if suspension::is_removed(context.store, user)? {
             later::remove_all(context.store, user)?;
         }
     }

@@ -4,7 +4,7 @@
 //! change its owner.
 
 use super::rules::{self, SignInRules};
-use super::{address, ensure, factor, key, record, remove_passkeys};
+use super::{address, ensure, factor, key, record, remove_passkeys, waiting};
 use crate::accounts::attributes::AccountAttribute;
 use crate::accounts::{self, Record, attributes, audit};
 use crate::mail::{addresses, links};
@@ -21,6 +21,7 @@ use crate::team;
 use crate::types::audit::AccountChange;
 use crate::types::caller::{TokenHash, TokenKind};
 use crate::types::events::Change;
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, EmailAddress, Label, UserName};
 use crate::types::old_rule::OldRule;
 use crate::types::people::PeopleRefusal;
@@ -62,7 +63,7 @@ pub(crate) fn is_connected(store: &Overlay<'_>, rules: &SignInRules, user: &User
     Ok(both.is_some_and(|(identity, provider)| !identity.is_suspended && identity.issuer == provider.issuer))
 }
 
-/// An identity is suspended with its account. It resumes when the company's directory brings the person back.
+/// An identity is suspended with its account. After a removal, it returns only for a person of the company's directory.
 pub(crate) fn set_suspended(store: &mut Overlay<'_>, user: &UserName, is_suspended: bool) -> Result<()> {
     if let Some(identity) = find(store, user)? {
         store.put(key("u", user.as_str()), encode(&Identity { is_suspended, ..identity }));
@@ -129,7 +130,7 @@ impl Visitor {
     }
 
     /// The account to connect, which may be new. `None` if the person has an account already.
-    fn account(&self, store: &Overlay<'_>) -> Result<Option<UserName>, Failure> {
+    pub(super) fn account(&self, store: &Overlay<'_>) -> Result<Option<UserName>, Failure> {
         let rules = rules::stored(store)?;
         ensure(rules.provider.as_ref().is_some_and(|provider| provider.issuer == self.issuer), SignInRefusal::Stale)?;
         let owner = owner(store, &self.subject)?;
@@ -226,6 +227,14 @@ impl Visitor {
         Ok(())
     }
 
+    /// Makes the account this person's. It may be new.
+    pub(crate) fn take_account(&self, context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<(), Failure> {
+        self.use_link(context.store, user)?;
+        self.complete(context, user)?;
+        self.connect(context.store, user)?;
+        record(context, Some(user), SignInAct::Connected).map(drop)
+    }
+
     /// Ends the account's links. The sessions of a replaced identity end, too.
     fn connect(&self, store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
         if let Some(earlier) = owner(store, &self.subject)? {
@@ -302,13 +311,16 @@ impl Operation for SignOn {
         self.visitor.account(store).map(|_| ChannelName::accounts())
     }
 
+    fn check_limits(&self, store: &Overlay<'_>, _: &UserName, version: u16) -> Result<(), Failure> {
+        let must_wait =
+            Feature::Suspensions.is_in(version) && waiting::awaited_account(store, &self.visitor)?.is_some();
+        ensure(!must_wait, SignInRefusal::Unconfirmed)
+    }
+
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let connected = self.visitor.account(context.store)?;
         if let Some(user) = &connected {
-            self.visitor.use_link(context.store, user)?;
-            self.visitor.complete(context, user)?;
-            self.visitor.connect(context.store, user)?;
-            record(context, Some(user), SignInAct::Connected)?;
+            self.visitor.take_account(context, user)?;
         }
         if !context.replays(OldRule::NoProviderAddress)
             && let Some(user) = owner(context.store, &self.visitor.subject)?

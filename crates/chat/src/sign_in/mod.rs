@@ -15,6 +15,7 @@ mod address;
 pub mod factor;
 pub mod identity;
 pub mod rules;
+pub mod waiting;
 
 use crate::accounts::{self, Account, attributes, audit};
 use crate::mail::addresses;
@@ -66,14 +67,14 @@ pub(crate) fn record(
 }
 
 /// Runs for a disabled account, before it loses its address. A thief may have set the factor or the identity.
-pub(crate) fn disable(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
-    store.delete(key("f", user.as_str()));
-    remove_passkeys(store, user)?;
-    let known = attributes::of(store, user)?;
+pub(crate) fn disable(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<()> {
+    context.store.delete(key("f", user.as_str()));
+    remove_passkeys(context.store, user)?;
+    let known = attributes::of(context.store, user)?;
     if let Some(address) = known.email.or(known.new_email) {
-        store.put(addresses::removed_key(&address), Vec::new());
+        addresses::mark_removed(context, &address, user);
     }
-    identity::set_suspended(store, user, true)
+    identity::set_suspended(context.store, user, true)
 }
 
 /// The keys of the user's second factor and passkeys.

@@ -93,7 +93,8 @@
 //! | `G` `mention`, channel | no later message mentions a group; all direct conversations share the empty name |
 //! | `G` `placeholder`, channel, id | nothing: the message has expired, but its thread has replies (`threads/expired.rs`) |
 //! | `G` `recovery` | the ids of the files that a recovery may have lost |
-//! | `G` `withheld`, user | the role, the password and the tokens that SCIM has taken (`provisioning/withheld.rs`) |
+//! | `G` `withheld`, user | what SCIM has taken in cluster version 13 (`provisioning/withheld.rs`) |
+//! | `G` `suspension` | suspended accounts and tokens, and people who wait: `accounts/suspension.rs` |
 //! | `G` `listed` | the people of the company's directory: `provisioning/mod.rs` |
 //! | `G` `forward`, id | the copy that this message forwards (`messages/forwards.rs`) |
 //! | `G` `preview`, id | the picture of the message's link preview; under `G` `previews`: the team has them on |
@@ -633,6 +634,10 @@ pub(crate) fn session_start(user: &UserName, id: TokenId) -> Vec<u8> {
 
 pub(crate) fn token_maker(user: &UserName, id: TokenId) -> Vec<u8> {
     compose(Family::TokenMaker, &[user.as_str()], Some(id.0.0))
+}
+
+pub(crate) fn token_makers() -> KeyRange {
+    under(&compose(Family::TokenMaker, &[], None), None)
 }
 
 pub(crate) fn webhook_secret(webhook: TokenId) -> Vec<u8> {

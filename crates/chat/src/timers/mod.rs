@@ -11,7 +11,7 @@ use crate::table::keys::{compose, under};
 use crate::table::kv::{Direction, Result};
 use crate::table::overlay::{Overlay, decode, encode};
 use crate::table::scan;
-use crate::types::ids::{PushDeviceId, ScheduledId, TokenId};
+use crate::types::ids::{PushDeviceId, ScheduledId, SourceId, TokenId};
 use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -36,12 +36,16 @@ pub enum Task {
     ClosePoll(Timestamp),
     /// Ends this session of the user, which a passkey began during an outage of the provider.
     EndSession(UserName, TokenId),
-    /// Destroys what a deactivation by SCIM has taken from the user.
+    /// Destroys what a deactivation by SCIM has taken from the user in cluster version 13.
     DestroyWithheld(UserName),
     /// Tells the user of a change to their account. The gateway sends the message, and then fires the timer.
     Tell(UserName, Box<AccountNotice>),
     /// Counts the replies of some earlier threads, from this one on (`threads/deleted.rs`).
     CountDeletedReplies(ChannelName, Timestamp),
+    /// Removes this suspended person.
+    EndSuspension(UserName),
+    /// Takes the person who waits for this account off the admins' list.
+    EndWait(UserName),
 }
 
 impl Task {
@@ -49,6 +53,7 @@ impl Task {
     pub(crate) fn is_access(&self) -> bool {
         match self {
             Self::EndAccess(_) | Self::EndGrant(..) | Self::EndSession(..) | Self::DestroyWithheld(_) => true,
+            Self::EndSuspension(_) | Self::EndWait(_) => true,
             Self::Remind(..)
             | Self::Send(..)
             | Self::CheckStream(_)
@@ -70,12 +75,23 @@ pub enum AccountNotice {
     LinkMade(TokenId, UserName),
     /// This link of an admin was used.
     LinkUsed(TokenId),
+    /// For all admins: reading tokens that this user has made are suspended.
+    TokensSuspended(UserName),
+    /// For all admins: somebody waits for a confirmation.
+    PeopleWait,
+    /// For all admins: this user, who must no longer act, knows the secret of this source of alerts.
+    SourceKnown(UserName, SourceId, Label),
 }
 
 impl AccountNotice {
     /// The timer is due at once. So a loss that two operations of one entry notice is told once.
     pub(crate) fn tell(self, store: &mut Overlay<'_>, user: &UserName) {
         Timer { due_at: Timestamp(0), task: Task::Tell(user.clone(), self.into()) }.start(store);
+    }
+
+    /// The gateway finds the admins, because that reads all accounts.
+    pub(crate) fn tell_admins(self, store: &mut Overlay<'_>) {
+        self.tell(store, &UserName::operator());
     }
 }
 
@@ -104,6 +120,8 @@ impl Queued for Task {
             | Self::EndSession(..)
             | Self::DestroyWithheld(_)
             | Self::CountDeletedReplies(..)
+            | Self::EndSuspension(_)
+            | Self::EndWait(_)
             | Self::Tell(..) => 0,
         };
         [&compose(Family::Timer, &[], Some(due_at.0))[..], &order.to_be_bytes(), &encode(self)].concat()

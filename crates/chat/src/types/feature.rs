@@ -25,6 +25,8 @@ pub enum Feature {
     OwnEnds,
     /// A keyword in a reply lets its user follow the thread, as a mention does.
     KeywordsInReplies,
+    /// A directory suspends an account instead of removing it, and only an admin opens a closed or unconfirmed account.
+    Suspensions,
 }
 
 impl Feature {
@@ -33,6 +35,7 @@ impl Feature {
         match self {
             Self::LogReports | Self::ExpiredThreads | Self::ExplicitChannels | Self::GuardedPeerPorts => 14,
             Self::AcknowledgementTimeouts | Self::RestartedPolicies | Self::OwnEnds | Self::KeywordsInReplies => 14,
+            Self::Suspensions => 14,
         }
     }
 

@@ -73,10 +73,20 @@ pub enum PeopleRefusal {
     NothingWithheld(UserName),
     #[error("{0} is still inactive; first activate this person in the company's directory")]
     StillInactive(UserName),
-    #[error("{0} signs in with the password of LDAP; block {0} here, change that password in LDAP, and unblock {0}")]
+    #[error(
+        "{0} signs in with the password of LDAP; block {0} here, repeat this, change that password in LDAP, and unblock {0}"
+    )]
     PasswordOfLdap(UserName),
     #[error("an account with this name waits for its person; ask an admin for your own link")]
     UnusedAccount,
+    #[error(
+        "{0} is suspended or removed; if this is the same person, bring the account back first, and otherwise choose another username"
+    )]
+    Closed(UserName),
+    #[error("{0} is neither suspended nor removed")]
+    NotSuspended(UserName),
+    #[error("nobody waits for the account {0}, and it needs no confirmation")]
+    NobodyWaits(UserName),
 }
 
 impl PeopleRefusal {
@@ -88,6 +98,7 @@ impl PeopleRefusal {
                 Code::AccountState
             }
             Self::NothingWithheld(_) | Self::StillInactive(_) => Code::AccountState,
+            Self::Closed(_) | Self::NotSuspended(_) | Self::NobodyWaits(_) => Code::AccountState,
             Self::Managed(_) | Self::PasswordOfLdap(_) => Code::ManagedByDirectory,
             Self::UnusedAccount => Code::UnusedAccount,
             Self::GroupNotFound(_) => Code::GroupNotFound,
@@ -109,8 +120,15 @@ pub enum PeopleAct {
     GroupAdded,
     GroupChanged,
     GroupRemoved,
-    /// An admin has returned what a deactivation by SCIM had taken.
+    /// An admin has resumed a suspended account, or has opened a removed one again.
     BroughtBack,
+    Suspended,
+    /// A token of the user is suspended, because somebody who knows it must no longer use it.
+    TokenSuspended,
+    /// An admin has confirmed that a person who waits, or who has the account's email address, is its owner.
+    Confirmed,
+    /// An admin has decided that the person who waited for the account is somebody else.
+    NewcomerFound,
 }
 
 impl PeopleAct {
@@ -125,6 +143,10 @@ impl PeopleAct {
             Self::GroupChanged => "group_changed",
             Self::GroupRemoved => "group_removed",
             Self::BroughtBack => "access_brought_back",
+            Self::Suspended => "user_suspended",
+            Self::TokenSuspended => "token_suspended",
+            Self::Confirmed => "person_confirmed",
+            Self::NewcomerFound => "person_not_confirmed",
         }
     }
 }

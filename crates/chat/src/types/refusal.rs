@@ -35,7 +35,7 @@ pub enum Refusal {
     TokenTooWeak,
     #[error("there is no user {0}")]
     UserNotFound(UserName),
-    #[error("there is a user {0} already; choose another handle, or make a new link for this user")]
+    #[error("there is a user {0} already; choose another handle")]
     UserExists(UserName),
     /// Without this user, nobody could manage accounts.
     #[error("{0} is the last admin; add another one first")]

@@ -47,7 +47,7 @@ pub enum SignInRefusal {
     NotAllowed,
     #[error("the provider has not verified your e-mail address; verify it there, or ask an admin for an invitation")]
     Unverified,
-    #[error("your account was removed from this team; ask an admin for a new link")]
+    #[error("your account is suspended, or was removed from this team; ask an admin to bring it back")]
     Removed,
     #[error(
         "the account with your address has a second factor; connect it in its settings, or ask an admin for a link"
@@ -87,6 +87,12 @@ pub enum SignInRefusal {
     NoGuest,
     #[error("{0}")]
     Passkey(PasskeyRefusal),
+    #[error(
+        "an earlier account has your email address; an admin must confirm that it is yours, and then you can sign in"
+    )]
+    Unconfirmed,
+    #[error("a person's token cannot create another token; create it in the web app, or with `lockstep token create`")]
+    SessionNeeded,
 }
 
 impl SignInRefusal {
@@ -102,8 +108,9 @@ impl SignInRefusal {
             | Self::NoGuest
             | Self::AddressTaken
             | Self::OtherAccount(_)
+            | Self::Unconfirmed
             | Self::Stale => Code::SsoRefused,
-            Self::NotRecent => Code::SignInNeeded,
+            Self::NotRecent | Self::SessionNeeded => Code::SignInNeeded,
             Self::CodeNeeded => Code::CodeNeeded,
             Self::FactorNeeded => Code::SecondFactorNeeded,
             Self::WrongCode | Self::WrongRecovery | Self::CodeUsed => Code::WrongCode,

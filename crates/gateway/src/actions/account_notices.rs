@@ -1,4 +1,4 @@
-//! The messages in which the program's own bot tells a person of a lost device, or of a password link.
+//! The messages in which the program's own bot tells a person of a change to their account, or asks the admins to act.
 
 use super::bot_words::{language_of, link_made, link_used};
 use crate::error::ServiceError;
@@ -7,13 +7,28 @@ use lockstep_chat::{AccountNotice, PagerBy, ReadPagers, Text, Timestamp, UserNam
 use lockstep_parse::literal::literal;
 use lockstep_protocol::operation::OperationError;
 
-/// Each gateway may do this, so each notice has one key. For the last device that rings, it is the minute.
+/// A notice for the operator goes to all admins.
 pub async fn tell(
     api: &ClientApi,
     user: &UserName,
     notice: &AccountNotice,
     now: Timestamp,
 ) -> Result<(), ServiceError> {
+    let receivers = if *user == UserName::operator() { api.service.admins().await? } else { vec![user.clone()] };
+    for receiver in &receivers {
+        tell_person(api, receiver, notice, now).await?;
+    }
+    Ok(())
+}
+
+/// Each gateway may do this, so each notice has one key. A notice without an id of its own has the minute in it.
+async fn tell_person(
+    api: &ClientApi,
+    user: &UserName,
+    notice: &AccountNotice,
+    now: Timestamp,
+) -> Result<(), ServiceError> {
+    let minute = now.0 / 60_000_000;
     let language = language_of(api, user).await;
     let (occasion, text) = match notice {
         AccountNotice::RingsLost => {
@@ -24,7 +39,7 @@ pub async fn tell(
 
             let words =
                 language.text("No device rings for you any more, so an alert will not wake you. Add one here:", &[]);
-            (format!("lost-device-{}", now.0 / 60_000_000), format!("{words} {}/settings/rings", api.url))
+            (format!("lost-device-{minute}"), format!("{words} {}/settings/rings", api.url))
         }
         AccountNotice::PushesLost(id, name) => {
             let name = literal(name.as_str());
@@ -39,6 +54,27 @@ pub async fn tell(
             (format!("link-made-{link}"), link_made(language, admin.as_deref()))
         }
         AccountNotice::LinkUsed(link) => (format!("link-used-{link}"), link_used(language)),
+        AccountNotice::TokensSuspended(maker) => {
+            let words = language.text(
+                "Apps or tokens have stopped, because they can read messages and {user} knows their secrets. Replace the secrets here:",
+                &[("user", maker.as_str())],
+            );
+            let id = blake3::hash(maker.as_str().as_bytes()).to_hex();
+            (format!("tokens-{id:.12}-{minute}"), format!("{words} {}/admin/people", api.url))
+        }
+        AccountNotice::PeopleWait => {
+            let words =
+                language.text("Somebody cannot sign in until an admin confirms who they are. Decide here:", &[]);
+            (format!("people-wait-{minute}"), format!("{words} {}/admin/people", api.url))
+        }
+        AccountNotice::SourceKnown(maker, id, name) => {
+            let name = literal(name.as_str());
+            let words = language.text(
+                "{user} knows the secret of the alert source “{source}”, which still works. Replace that secret.",
+                &[("user", maker.as_str()), ("source", name.as_str())],
+            );
+            (format!("source-{}-{minute}", id.0), words)
+        }
     };
 
     let text = Text::cut(&text).map_err(|_| ServiceError::Internal("a notice is no text"))?;

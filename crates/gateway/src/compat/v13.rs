@@ -1,7 +1,13 @@
 //! Cluster version 13, of release 0.6.0.
 
 use super::EmptyBefore;
-use lockstep_chat::{By, ReadAccessDigest, ReadLacksAccounts, ReadNamesakes};
+use crate::error::ServiceError;
+use crate::service::ClientService;
+use lockstep_chat::{
+    By, ChangePeople, Listing, PersonChange, ReadAccessDigest, ReadLacksAccounts, ReadListings, ReadNamesakes,
+    ReadSuspensions, ReadWithheld, SuspendedAccount, SuspensionReason, Suspensions, UnblockUser, UserName,
+};
+use lockstep_protocol::operation::OperationError;
 
 /// Version 13 serves all clients without accounts.
 impl EmptyBefore for ReadLacksAccounts {}
@@ -9,3 +15,74 @@ impl EmptyBefore for ReadLacksAccounts {}
 impl EmptyBefore for By<ReadNamesakes> {}
 /// Version 13 writes no access records.
 impl EmptyBefore for By<ReadAccessDigest> {}
+
+impl ClientService {
+    /// It tries `ReadLacksAccounts`, which is as new as suspensions are, and costs next to nothing.
+    pub async fn has_suspensions(&self) -> Result<bool, ServiceError> {
+        match self.read(ReadLacksAccounts).await {
+            Err(ServiceError::Operation(OperationError::UpgradeUnfinished)) => Ok(false),
+            result => result.map(|_| true),
+        }
+    }
+
+    /// Version 13 suspends nobody, but it withholds the access of the people whom SCIM has deactivated.
+    pub async fn suspensions(&self) -> Result<Suspensions, ServiceError> {
+        if self.has_suspensions().await? {
+            return self.read_as_operator(ReadSuspensions).await;
+        }
+
+        let mut accounts = Vec::new();
+        for withheld in self.read_as_operator(ReadWithheld).await? {
+            let listing = self.listing_of(&withheld.user).await?;
+            accounts.extend(self.account(&withheld.user).await?.map(|account| SuspendedAccount {
+                account,
+                is_app: false,
+                reasons: vec![SuspensionReason::Directory],
+                until: Some(withheld.until),
+                is_inactive: listing.is_some_and(|listing| !listing.person.is_active),
+                waiting: None,
+            }));
+        }
+        Ok(Suspensions { accounts, ..Suspensions::default() })
+    }
+
+    async fn listing_of(&self, user: &UserName) -> Result<Option<Listing>, ServiceError> {
+        Ok(self.read_as_operator(ReadListings::OfUser(user.clone())).await?.pop())
+    }
+
+    async fn has_withheld(&self, user: &UserName) -> Result<bool, ServiceError> {
+        Ok(self.read_as_operator(ReadWithheld).await?.iter().any(|withheld| withheld.user == *user))
+    }
+
+    /// Runs for an admin before `BringBack`, and returns whether that operation is still needed.
+    ///
+    /// In version 13 it only returns withheld access. There, the end of a block or a password link opens the account.
+    pub async fn prepare_return_in_version_13(&self, user: &UserName) -> Result<bool, ServiceError> {
+        if self.has_suspensions().await? || self.account(user).await?.is_none_or(|account| !account.is_disabled) {
+            return Ok(true);
+        }
+
+        match self.listing_of(user).await? {
+            Some(listing) if !listing.person.is_active => Ok(true),
+            Some(_) => {
+                self.write_as_operator(UnblockUser { user: user.clone() }).await?;
+                self.has_withheld(user).await
+            }
+            None => Ok(false),
+        }
+    }
+
+    /// Runs before a reactivation, which would open a used account in version 13. A block makes it wait for an admin.
+    pub async fn hold_in_version_13(&self, listing: &Listing) -> Result<(), ServiceError> {
+        if self.has_suspensions().await? {
+            return Ok(());
+        }
+
+        let user = &listing.user;
+        if self.account(user).await?.is_some_and(|account| account.was_used()) || self.has_withheld(user).await? {
+            let changes = vec![PersonChange::Hold(listing.user.clone())];
+            self.write_as_operator(ChangePeople { source: listing.source, changes }).await?;
+        }
+        Ok(())
+    }
+}

@@ -26,7 +26,7 @@ const RETRY_AFTER_S: u64 = 1;
 
 /// The warning of `lockstep status`, and the reason why no webhook can be created.
 pub const WEBHOOK_ACCOUNT_TAKEN: &str = "a person has the account `webhook`, and may read every private channel that has a webhook. Run \
-                         `lockstep user disable webhook` and `lockstep user reset webhook`. Then create the webhooks again";
+                         `lockstep user disable webhook` and `lockstep user bring-back webhook`. Then create the webhooks again";
 
 /// Why a read or a write has no result.
 #[derive(Clone, Debug, PartialEq, Eq)]

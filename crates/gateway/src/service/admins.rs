@@ -12,7 +12,7 @@ fn is_active_person(Profile { account, attributes }: &Profile) -> bool {
 }
 
 /// Case, accents and the order of the words do not count.
-pub fn name_words(name: &str) -> BTreeSet<String> {
+fn name_words(name: &str) -> BTreeSet<String> {
     fold(name).split(|sign: char| !sign.is_alphanumeric()).filter(|word| !word.is_empty()).map(str::to_owned).collect()
 }
 

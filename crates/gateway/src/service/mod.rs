@@ -21,7 +21,7 @@ mod recent;
 mod renames;
 mod seal_key;
 pub mod setbacks;
-pub mod theft;
+pub mod suspensions;
 pub mod tokens;
 pub mod vault;
 pub mod webhook_account;

@@ -272,7 +272,7 @@ impl State {
 
         if is_disabled_here && !person.is_disabled && !directory.is_outdated {
             let note = format!("@{user} is active at {program}, but disabled here");
-            self.report.notes.push(format!("{note}; `lockstep user reset {user}` enables the account"));
+            self.report.notes.push(format!("{note}; `lockstep user bring-back {user}` enables the account"));
         }
     }
 

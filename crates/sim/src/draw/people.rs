@@ -128,6 +128,18 @@ impl Dice<'_> {
         })
     }
 
+    pub(super) fn visitor_with_a_leavers_address(&self) -> Drawn<Visitor> {
+        let visitor = self.visitor()?;
+        let user = valid(UserName::new("u6"));
+        let address = valid(lockstep_chat::EmailAddress::new("u6@example.org"));
+        let change = lockstep_chat::EmailChange::Assign(address.clone()).into();
+
+        self.after(AddUser { user: user.clone(), is_admin: false, link: TokenHash([0xa6; 32]).into() }.into())?;
+        self.after(lockstep_chat::ChangeEmail { user: user.clone(), change }.into())?;
+        self.after(DisableUser { user }.into())?;
+        Ok(Visitor { address: Some(address), subject: SubjectHash([6; 32]), ..visitor })
+    }
+
     pub(super) fn factor_change(&self) -> FactorChange {
         let code = TokenHash([self.bool().into(); 32]);
         if self.bool() {

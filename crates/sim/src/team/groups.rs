@@ -196,7 +196,10 @@ impl Team {
         let has_group = self.groups_of(user).iter().any(|group| group.role == Some(GroupRole::Admin));
         let is_last = self.is_last_admin(user);
         let person = self.people.get_mut(user)?;
-        if has_group && !person.is_guest && !person.is_disabled {
+        if person.is_disabled {
+            return Some(());
+        }
+        if has_group && !person.is_guest {
             person.is_admin_by_group |= !person.is_admin;
             person.is_admin = true;
         } else if person.is_admin_by_group {

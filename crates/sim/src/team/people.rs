@@ -2,8 +2,10 @@
 
 use super::{Team, need};
 use lockstep_chat::{
-    GuestAccess, PersonChange, ReachChange, SetReach, Source, Task, Timestamp, TokenHash, TokenId, UserName,
+    Feature, GuestAccess, PersonChange, ReachChange, SetReach, Source, Task, Timestamp, TokenHash, TokenId, UserName,
 };
+
+const WEEK_US: u64 = 7 * 24 * 3_600 * 1_000_000;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Person {
@@ -25,11 +27,21 @@ pub(super) struct Token {
     pub(super) user: UserName,
     id: TokenId,
     pub(super) has_ended: bool,
+    /// Only for a token of a program. All of these can read in this model.
+    pub(super) maker: Option<UserName>,
 }
 
 impl Team {
     pub(super) fn is_active(&self, user: &UserName) -> bool {
         self.people.get(user).is_some_and(|person| !person.is_disabled)
+    }
+
+    fn has_suspensions(&self) -> bool {
+        Feature::Suspensions.is_in(self.version)
+    }
+
+    pub(super) fn is_suspended(&self, user: &UserName) -> bool {
+        self.due_at(&Task::EndSuspension(user.clone())).is_some()
     }
 
     /// A date ends the access at once, also if its timer has not fired.
@@ -39,11 +51,13 @@ impl Team {
 
     pub(super) fn works(&self, token: &Token, now: Timestamp) -> bool {
         let end = self.due_at(&Task::EndGrant(token.user.clone(), token.id));
-        !token.has_ended && self.has_access(&token.user, now) && end.is_none_or(|end| now < end)
+        let maker = token.maker.as_ref().and_then(|maker| self.people.get(maker));
+        let is_suspended = self.has_suspensions() && maker.is_some_and(|maker| maker.is_disabled);
+        !token.has_ended && !is_suspended && self.has_access(&token.user, now) && end.is_none_or(|end| now < end)
     }
 
     pub(super) fn is_admin(&self, user: &UserName) -> bool {
-        self.people.get(user).is_some_and(|person| person.is_admin)
+        self.people.get(user).is_some_and(|person| person.is_admin && !person.is_disabled)
     }
 
     pub(super) fn is_guest(&self, user: &UserName) -> bool {
@@ -51,7 +65,7 @@ impl Team {
     }
 
     pub(super) fn is_last_admin(&self, user: &UserName) -> bool {
-        self.is_admin(user) && self.people.values().filter(|person| person.is_admin).count() == 1
+        self.is_admin(user) && self.people.values().filter(|person| person.is_admin && !person.is_disabled).count() == 1
     }
 
     pub(super) fn is_free(&self, handle: &UserName) -> bool {
@@ -114,7 +128,7 @@ impl Team {
     }
 
     pub(super) fn add_token(&mut self, user: &UserName, id: TokenId, hash: TokenHash) -> Option<()> {
-        self.tokens.insert(hash, Token { user: user.clone(), id, has_ended: false });
+        self.tokens.insert(hash, Token { user: user.clone(), id, has_ended: false, maker: None });
         need(self.is_active(user))
     }
 
@@ -136,7 +150,23 @@ impl Team {
             group.members.remove(user);
         }
         self.scheduled.retain(|_, scheduled| scheduled.user != *user);
+        self.set_timer(Task::EndSuspension(user.clone()), None);
         Some(())
+    }
+
+    /// The person keeps everything for a week. A removed person stays removed.
+    fn suspend(&mut self, user: &UserName) -> Option<()> {
+        if !std::mem::replace(&mut self.people.get_mut(user)?.is_disabled, true) {
+            self.set_timer(Task::EndSuspension(user.clone()), Some(Timestamp(self.wall.0.saturating_add(WEEK_US))));
+        }
+        Some(())
+    }
+
+    fn resume(&mut self, user: &UserName) -> Option<()> {
+        self.people.get_mut(user)?.is_disabled = false;
+        self.set_timer(Task::EndSuspension(user.clone()), None);
+        self.follow_all_groups(user)?;
+        self.settle_admin(user)
     }
 
     pub(super) fn disable(&mut self, user: &UserName) -> Option<()> {
@@ -148,6 +178,7 @@ impl Team {
 
     /// A password link overrules neither a guest's date nor the directory.
     pub(super) fn enable(&mut self, user: &UserName) -> Option<()> {
+        need(!self.has_suspensions() || self.is_active(user))?;
         let person = self.people.get_mut(user).filter(|person| !person.has_ended && !person.is_inactive_there)?;
         person.is_disabled = false;
         if std::mem::take(&mut person.is_blocked) { self.follow_all_groups(user) } else { Some(()) }
@@ -155,7 +186,10 @@ impl Team {
 
     pub(super) fn unblock(&mut self, user: &UserName) -> Option<()> {
         self.people.get_mut(user).filter(|person| person.listed_as.is_some() && !person.has_ended)?.is_blocked = false;
-        self.follow_listing(user)
+        if !self.has_suspensions() {
+            return self.follow_listing(user);
+        }
+        if self.is_active(user) || self.people[user].is_inactive_there { Some(()) } else { self.resume(user) }
     }
 
     /// Only a refusal of the first change refuses all.
@@ -175,7 +209,12 @@ impl Team {
     fn list(&mut self, listed: &lockstep_chat::Person, wish: &UserName, is_guest: bool) -> Option<()> {
         let known = self.people.iter().find(|(_, person)| person.listed_as.as_ref() == Some(&listed.id));
         let user = known.map(|(user, _)| user.clone()).or_else(|| self.numbered(wish))?;
-        let new = Person { listed_as: Some(listed.id.clone()), is_guest, ..Person::default() };
+        let new = Person {
+            listed_as: Some(listed.id.clone()),
+            is_guest,
+            is_disabled: !listed.is_active,
+            ..Person::default()
+        };
         self.people.entry(user.clone()).or_insert(new).is_inactive_there = !listed.is_active;
         if is_guest {
             self.demote(&user)?;
@@ -188,10 +227,11 @@ impl Team {
         person.listed_as.take()?;
         person.is_blocked = false;
         person.is_inactive_there = false;
-        for group in &mut self.groups {
+        let has_suspensions = self.has_suspensions();
+        for group in self.groups.iter_mut().filter(|group| !has_suspensions || group.source == Source::Ldap) {
             group.members.remove(user);
         }
-        self.end_access(user)
+        if has_suspensions { self.suspend(user) } else { self.end_access(user) }
     }
 
     fn hold(&mut self, user: &UserName) -> Option<()> {
@@ -200,9 +240,19 @@ impl Team {
     }
 
     fn follow_listing(&mut self, user: &UserName) -> Option<()> {
-        let person = self.people.get_mut(user)?;
+        let person = self.people.get(user)?;
         let must_end = person.is_inactive_there || person.is_blocked || person.has_ended;
-        if std::mem::replace(&mut person.is_disabled, must_end) == must_end {
+        if self.has_suspensions() {
+            // Nobody here has a password, so no account counts as used.
+            let is_blank = !self.is_suspended(user) && !self.joined(user).iter().any(|channel| channel.is_private());
+            return match must_end {
+                true => self.suspend(user),
+                false if person.is_disabled && is_blank => self.resume(user),
+                false => Some(()),
+            };
+        }
+
+        if std::mem::replace(&mut self.people.get_mut(user)?.is_disabled, must_end) == must_end {
             return Some(());
         }
         if must_end { self.end_access(user) } else { self.follow_all_groups(user) }

@@ -12,6 +12,7 @@ pub(super) struct Scheduled {
     revision: Timestamp,
     due_at: Timestamp,
     gets_notice: bool,
+    has_channel: bool,
     repeats: bool,
     is_returned: bool,
 }
@@ -41,9 +42,11 @@ impl Team {
 
         if let Task::EndAccess(user) = &timer.task {
             self.people.get_mut(user)?.has_ended = true;
-            if self.is_active(user) {
+            if self.is_active(user) || self.is_suspended(user) {
                 self.end_access(user)?;
             }
+        } else if let Task::EndSuspension(user) = &timer.task {
+            self.end_access(user)?;
         } else if let Task::EndGrant(user, id) = &timer.task
             && let Some(token) = self.token(user, *id)
         {
@@ -73,8 +76,15 @@ impl Team {
 
         let gets_notice = matches!(*new.destination, Destination::Conversation(..) | Destination::Planned(_));
         let repeats = new.destination.repeat().is_some();
-        let scheduled =
-            Scheduled { user: by.clone(), revision: at, due_at: new.due_at, gets_notice, repeats, is_returned: false };
+        let scheduled = Scheduled {
+            user: by.clone(),
+            revision: at,
+            due_at: new.due_at,
+            gets_notice,
+            has_channel: channel.is_some(),
+            repeats,
+            is_returned: false,
+        };
         self.scheduled.insert(ScheduledId(at), scheduled);
         Some(())
     }
@@ -92,7 +102,7 @@ impl Team {
     /// A repeating reminder waits for its next turn.
     pub(super) fn send_scheduled(&mut self, at: Timestamp, ticket: &Ticket, next: Option<Timestamp>) -> Option<()> {
         let old = self.redeem(ticket)?;
-        need(old.repeats == next.is_some())?;
+        need(old.repeats == next.is_some() && !(old.has_channel && self.is_suspended(&old.user)))?;
 
         if let Some(due_at) = next {
             need(due_at > old.due_at)?;
@@ -112,7 +122,14 @@ impl Team {
             let due_at = old.due_at.min(at);
             self.scheduled.insert(
                 ScheduledId(at),
-                Scheduled { due_at, gets_notice: false, repeats: false, is_returned: false, ..old.clone() },
+                Scheduled {
+                    due_at,
+                    gets_notice: false,
+                    has_channel: false,
+                    repeats: false,
+                    is_returned: false,
+                    ..old.clone()
+                },
             );
         }
         self.scheduled.insert(ticket.id, Scheduled { is_returned: true, ..old });

@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 const NAMES_MAX: usize = 50;
 
 const ACCOUNT_TITLES: [(AccountDifference, &str); 7] = [
-    (AccountDifference::Removed, "removed"),
+    (AccountDifference::Removed, "removed or suspended"),
     (AccountDifference::Added, "added"),
     (AccountDifference::Enabled, "enabled again"),
     (AccountDifference::BecameAdmin, "became an admin"),

@@ -105,7 +105,8 @@ fn only_a_session_needs_the_password_for_tokens_and_links() {
     // The proxy signs in bob, who has no password.
     for (handle, header) in [("ida", ("Authorization", program.as_str())), ("omar", ("Lockstep-User", "bob"))] {
         for (path, body) in calls(handle) {
-            assert_eq!(send(&cluster, ("POST", path), &body, &[header]).status, 201, "{path} with {}", header.0);
+            let status = if (path, header.0) == ("/v1/tokens", "Authorization") { 403 } else { 201 };
+            assert_eq!(send(&cluster, ("POST", path), &body, &[header]).status, status, "{path} with {}", header.0);
         }
     }
 }

@@ -53,9 +53,12 @@ fn grafana(team: &OnCall) {
     assert_eq!(put(&cut), 200);
     assert_eq!(team.alert(&id)["state"], "firing", "the alert that was cut may still fire");
 
-    team.bob().does("PATCH", &format!("{TEAM}/sources/{}", text(&source["id"])), &json!({ "new_secret": true }));
-    assert_eq!(put(&body), 404);
-    assert_eq!(team.send(&row(team, &source)["url"], &group(TITLE, "resolved")).status, 200);
+    let path = format!("{TEAM}/sources/{}", text(&source["id"]));
+    let renewed = team.bob().does("PATCH", &path, &json!({ "new_secret": true }));
+    let shown = Vec::from_iter(list(&renewed["sources"]).iter().filter_map(|row| row.get("url")));
+    assert_eq!((put(&body), shown.len()), (404, 1));
+    assert_eq!(team.send(shown[0], &group(TITLE, "resolved")).status, 200);
+    assert!(row(team, &source)["url"].is_null(), "a secret is shown once");
 }
 
 fn pagerduty(team: &OnCall) {

@@ -68,7 +68,7 @@ fn an_account_that_a_person_has_gets_no_webhook_and_status_names_the_remedy() {
     assert!(warns());
 
     operator(&cluster, &["user", "disable", "webhook"]);
-    operator(&cluster, &["user", "reset", "webhook"]);
+    operator(&cluster, &["user", "bring-back", "webhook"]);
     ada.does("POST", "/v1/webhooks", &json!({ "channel": hush }));
     assert!(!warns());
 }

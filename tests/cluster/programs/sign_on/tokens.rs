@@ -104,11 +104,11 @@ fn a_domain_a_group_or_an_invitation_lets_a_person_in() {
         &[("users.json", json!([leaver])), ("channels.json", json!([]))],
     );
     run(cluster, &format!("import slack {export}"));
-    is_refused(
-        &sign_on(none, &json!({ "sub": "lee", "email": "lee@example.org", "groups": [] })),
-        "sso_refused",
-        "was removed",
-    );
+    let lee = json!({ "sub": "lee", "name": "Lee New", "email": "lee@example.org", "groups": [] });
+    is_refused(&sign_on(none, &lee), "sso_refused", "an admin must confirm");
+    assert_eq!(run(cluster, "user confirm")["accounts"][0]["waiting"]["name"], "Lee New");
+    run(cluster, "user confirm lee");
+    assert_eq!(sign_on(none, &lee).json["user"], "lee");
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! The sources of an on-call team. Only those who may edit the team see their secrets.
+//! The sources of an on-call team. A secret is shown once, to the person who makes it.
 //!
 //! Not here: the requests that the sources send.
 
@@ -70,7 +70,7 @@ struct SourceJson {
     name: String,
     /// `alertmanager`, `grafana`, `pagerduty`, `opsgenie`, `heartbeat` or `problems`.
     kind: &'static str,
-    /// The address for the sender. Without `key`, it holds the secret. Only for those who may edit the team.
+    /// The address for the sender. Without `key`, it holds the secret. Only in the response that has made the secret.
     #[serde(skip_serializing_if = "Option::is_none")]
     url: Option<String>,
     /// PagerDuty's routing key, or Opsgenie's API key.
@@ -99,12 +99,11 @@ struct SourceError {
 }
 
 impl SourceJson {
-    fn of(source: &AlertSource, api: &ClientApi) -> Self {
+    fn of(source: &AlertSource, api: &ClientApi, has_new_secret: bool) -> Self {
         let base = &api.url;
         let secret = secret_text(&source.secret);
         let (url, key) = match source.format {
-            // The store empties the secret for a reader who may not edit.
-            _ if secret.is_empty() => (None, None),
+            _ if !has_new_secret => (None, None),
             SourceFormat::Alertmanager | SourceFormat::Grafana => (Some(format!("{base}/alerts/{secret}")), None),
             SourceFormat::Heartbeat => (Some(format!("{base}/heartbeats/{secret}")), None),
             SourceFormat::PagerDuty => (Some(format!("{base}/v2/enqueue")), Some(secret)),
@@ -133,20 +132,27 @@ struct AlertSources {
 }
 
 impl AlertSources {
-    fn of(view: &TeamView, api: &ClientApi) -> Self {
-        Self { sources: view.sources.iter().map(|source| SourceJson::of(source, api)).collect() }
+    /// `renewed` is the source whose secret the request has made.
+    fn of(view: &TeamView, api: &ClientApi, renewed: Option<SourceId>) -> Self {
+        Self {
+            sources: view
+                .sources
+                .iter()
+                .map(|source| SourceJson::of(source, api, Some(source.id) == renewed))
+                .collect(),
+        }
     }
 }
 
-/// Returns the time of the write, and the sources after it. So a repeated request gets the secret of the first one.
+/// Returns the time of the write, and the team after it. So a repeated request gets the secret of the first one.
 async fn change_team(
     context: &Context<'_>,
     name: &UserName,
     change: OnCallChange,
-) -> Result<(Timestamp, AlertSources), ApiError> {
+) -> Result<(Timestamp, TeamView), ApiError> {
     let team = team_to_change(context, name).await?.team;
     let done = context.write(ChangeOnCallTeam { team: team.id, change: change.into() }).await?;
-    Ok((done.at, AlertSources::of(&teams::read(context, team.id).await?, context.api)))
+    Ok((done.at, teams::read(context, team.id).await?))
 }
 
 impl Endpoint for List {
@@ -156,7 +162,7 @@ impl Endpoint for List {
     type Answer<'a> = AlertSources;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        Reply::of(&AlertSources::of(&team_to_change(context, &self.team).await?, context.api))
+        Reply::of(&AlertSources::of(&team_to_change(context, &self.team).await?, context.api, None))
     }
 }
 
@@ -193,9 +199,9 @@ impl Endpoint for Add {
         let format = format_of(&new.kind)?;
         let add = OnCallChange::AddSource { name, format, secret: new_secret()?, period_s: new.every_s };
 
-        let (id, all) = change_team(context, &self.team, add).await?;
-        let added = all.sources.iter().find(|source| source.id.0 == id);
-        Reply::of(added.ok_or(Refusal::OnCall(OnCallRefusal::SourceNotFound))?)
+        let (id, view) = change_team(context, &self.team, add).await?;
+        let added = view.sources.iter().find(|source| source.id.0 == id);
+        Reply::of(&SourceJson::of(added.ok_or(Refusal::OnCall(OnCallRefusal::SourceNotFound))?, context.api, true))
     }
 }
 
@@ -244,12 +250,14 @@ impl Endpoint for Change {
     type Answer<'a> = AlertSources;
 
     async fn handle(self, context: &Context<'_>, change: AlertSourceChange) -> Answered<Self> {
+        let renewed = (change.new_secret == Some(true)).then_some(self.id);
         let (changes, last) = change.parse(self.id, team_now(context.api))?;
         for change in changes {
             let team = team_to_change(context, &self.team).await?.team.id;
             context.write_with_fresh_key(ChangeOnCallTeam { team, change: change.into() }).await?;
         }
-        Reply::of(&change_team(context, &self.team, last).await?.1)
+        let (_, view) = change_team(context, &self.team, last).await?;
+        Reply::of(&AlertSources::of(&view, context.api, renewed))
     }
 }
 
@@ -259,6 +267,7 @@ impl Endpoint for Remove {
     type Answer<'a> = AlertSources;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        Reply::of(&change_team(context, &self.team, OnCallChange::RemoveSource(self.id)).await?.1)
+        let (_, view) = change_team(context, &self.team, OnCallChange::RemoveSource(self.id)).await?;
+        Reply::of(&AlertSources::of(&view, context.api, None))
     }
 }

@@ -11,7 +11,10 @@ use actix_web::HttpRequest;
 use actix_web::http::Method;
 use data_encoding::HEXLOWER;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{FollowClaim, Invalid, Provider, ReadSignIn, Refusal, SignInRefusal, SignOn, TokenHash, UserName};
+use lockstep_chat::{
+    AwaitConfirmation, FollowClaim, Invalid, Provider, ReadSignIn, Refusal, SignInRefusal, SignOn, TokenHash, UserName,
+    Visitor,
+};
 use lockstep_gateway::actions::passwords::check;
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Http, JsonBody, Reply, Rights, Spec, parameters};
@@ -19,6 +22,7 @@ use lockstep_gateway::error::{ApiError, Code, ServiceError};
 use lockstep_gateway::http::caller;
 use lockstep_gateway::http::cookies::{self, Identity};
 use lockstep_gateway::limits::key::subscriber;
+use lockstep_gateway::service::ClientService;
 use lockstep_gateway::upkeep::directory::Directory;
 use lockstep_outgoing::http::Policy;
 use lockstep_outgoing::openid::{Attempt, Claims, OpenId, Permit, Redeemed, Registration};
@@ -229,6 +233,19 @@ fn explained(failure: ServiceError, rules: &ClaimRules<'_>) -> ApiError {
     }
 }
 
+/// A person who needs a confirmation is refused, and joins the admins' list.
+async fn sign_on(service: &ClientService, visitor: Visitor) -> Result<(), ServiceError> {
+    use SignInRefusal::{Removed, Unconfirmed};
+
+    let written = service.write_as_operator(SignOn { visitor: visitor.clone().into() }).await;
+    if let Err(ServiceError::Operation(OperationError::Refused(Refusal::SignIn(Removed | Unconfirmed)))) = &written
+        && service.write_as_operator(AwaitConfirmation { visitor: visitor.into() }).await.is_ok()
+    {
+        return Err(ServiceError::Operation(Refusal::SignIn(Unconfirmed).into()));
+    }
+    written.map(drop)
+}
+
 async fn account(context: &Context<'_>, pending: &PendingSignOn, code: &str) -> Result<UserName, ApiError> {
     let service = &context.api.service;
     let (provider, client, _permit) = &provider_client(context).await?;
@@ -247,10 +264,7 @@ async fn account(context: &Context<'_>, pending: &PendingSignOn, code: &str) -> 
     let groups = rules.groups().map_err(not_admitted)?;
     let visitor = rules.visitor(pending.voucher);
     let read = ReadSignIn::Subject(visitor.subject);
-    service
-        .write_as_operator(SignOn { visitor: visitor.into() })
-        .await
-        .map_err(|failure| explained(failure, &rules))?;
+    sign_on(service, visitor).await.map_err(|failure| explained(failure, &rules))?;
     let state = state(context, read).await?;
     if !state.is_connected {
         return Err(SignInRefusal::Removed.into());

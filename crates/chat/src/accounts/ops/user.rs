@@ -12,7 +12,9 @@ use crate::table::overlay::{Overlay, encode};
 use crate::types::audit::AccountChange;
 use crate::types::caller::{TokenHash, TokenKind};
 use crate::types::events::Change;
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, Password, UserName};
+use crate::types::people::PeopleRefusal;
 use crate::types::refusal::Refusal;
 use serde::{Deserialize, Serialize};
 
@@ -61,7 +63,7 @@ impl Operation for AddUser {
     }
 }
 
-/// Creates a password link, and revokes the user's earlier links. Also enables a disabled account.
+/// Creates a password link, and revokes the user's earlier links. Before cluster version 14, it also enables a disabled account.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct CreatePasswordLink {
     pub user: UserName,
@@ -89,6 +91,12 @@ impl Operation for CreatePasswordLink {
     fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
         accounts::require_known(store, &self.user)?;
         Ok(ChannelName::accounts())
+    }
+
+    /// A link for a newcomer with a leaver's username must not open the leaver's conversations.
+    fn check_limits(&self, store: &Overlay<'_>, _: &UserName, version: u16) -> Result<(), Failure> {
+        let is_refused = Feature::Suspensions.is_in(version) && accounts::require_known(store, &self.user)?.is_disabled;
+        require(!is_refused, PeopleRefusal::Closed(self.user.clone()).into())
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {

@@ -82,7 +82,7 @@ fn follow_address(
     let account = accounts::find_account(context.store, &person.user)?.filter(|account| !account.was_used());
     let is_unused = account.is_some();
     if let Some(former) = &person.former_email {
-        context.store.put(addresses::removed_key(former), Vec::new());
+        addresses::mark_removed(context, former, &person.user);
     }
     if let Some(ImportedPerson { user, email: Some(old), .. }) = before
         && (*user != person.user || (is_unused && person.email.as_ref() != Some(old)))

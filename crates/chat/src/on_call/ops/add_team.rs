@@ -2,6 +2,7 @@
 
 use crate::accounts;
 use crate::accounts::own_bot::PrepareOwnBot;
+use crate::accounts::suspension;
 use crate::channels::conversations;
 use crate::groups::{self, Group};
 use crate::jobs::{self, JobName};
@@ -132,7 +133,8 @@ pub(super) fn require_ringable<'u>(
     people: impl Iterator<Item = &'u UserName>,
 ) -> Result<(), Failure> {
     for user in people {
-        require(on_call::can_ring(store, channel, user)?, OnCallRefusal::CannotRing(user.clone()).into())?;
+        let may_stay = on_call::can_ring(store, channel, user)? || suspension::exists(store, user)?;
+        require(may_stay, OnCallRefusal::CannotRing(user.clone()).into())?;
     }
     Ok(())
 }

@@ -93,6 +93,7 @@ pub(super) fn apply(
         source.period_s = *period_s;
         sources::set_secret(context.store, &mut source, secret)?;
         sources::insert_source(context.store, &source);
+        sources::record_maker(context, &source);
         return Ok(audit(context, Some(team), OnCallAct::SourceAdded, Some(source.name))?);
     }
 
@@ -103,6 +104,9 @@ pub(super) fn apply(
     } else {
         let act = edit(context.store, &mut source, change)?;
         on_call::put_source(context.store, &source);
+        if act == OnCallAct::SecretReplaced {
+            sources::record_maker(context, &source);
+        }
         audit(context, Some(team), act, Some(source.name))?;
     }
 

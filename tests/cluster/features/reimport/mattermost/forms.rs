@@ -89,7 +89,7 @@ fn a_mended_export_replaces_the_stand_in_of_a_file_and_names_that_of_a_person() 
     for edits in [1, 0] {
         let report = team.move_in(&folder, &[], 0);
         assert_eq!(report["edits"], edits);
-        assert!(report["notes"].to_string().contains("lockstep user reset zoe"), "{report:#}");
+        assert!(report["notes"].to_string().contains("lockstep user bring-back zoe"), "{report:#}");
         assert!(!has_card(team.hit("mended")));
     }
 }

@@ -1,0 +1,48 @@
+//! The steps around a suspension that the API and the commands share. `lockstep_chat::suspensions` has the rule.
+
+use super::ClientService;
+use crate::error::ServiceError;
+use lockstep_actors::wall_clock::now;
+use lockstep_chat::{
+    AccountKind, By, Caller, Proof, ReadAccess, ReadListings, ReadSignIn, SuspensionReason, Suspensions, Timestamp,
+    TokenCause, UserName,
+};
+use lockstep_parse::instants::DAY_US;
+
+/// A theft may go unnoticed for this long.
+const THEFT_DAYS: u64 = 30;
+
+/// The time from which the acts of a stolen account count as the thief's, unless an admin knows better.
+pub fn default_start_of_theft() -> Timestamp {
+    Timestamp(now().0.saturating_sub(THEFT_DAYS * DAY_US))
+}
+
+impl ClientService {
+    /// All that is suspended because this account was stolen. `None` if the cluster cannot suspend yet.
+    pub async fn suspended_for_theft(&self, stolen: &UserName) -> Result<Option<Suspensions>, ServiceError> {
+        if !self.has_suspensions().await? {
+            return Ok(None);
+        }
+
+        let mut all = self.suspensions().await?;
+        let reason = SuspensionReason::Theft(stolen.clone());
+        all.accounts.retain(|one| one.account.user != *stolen && one.reasons.contains(&reason));
+        all.tokens.retain(|(one, _)| matches!(&one.cause, TokenCause::Theft(user) if user == stolen));
+        Ok(Some(all))
+    }
+
+    /// Whether this resumed person has no way to sign in, as after a theft or a removal.
+    pub async fn needs_link(&self, user: &UserName) -> Result<bool, ServiceError> {
+        let caller = Caller { user: user.clone(), proof: Proof::Operator };
+        let Some(profile) = self.read(By { caller, read: ReadAccess }).await?.profile else { return Ok(false) };
+        if profile.account.is_disabled {
+            return Ok(true); // In cluster version 13, only the link opens a removed account.
+        }
+        if profile.account.has_password || profile.attributes.kind == Some(AccountKind::Bot) || user.is_reserved() {
+            return Ok(false);
+        }
+
+        let is_connected = self.read_as_operator(ReadSignIn::User(user.clone())).await?.is_connected;
+        Ok(!is_connected && self.read_as_operator(ReadListings::OfUser(user.clone())).await?.is_empty())
+    }
+}
