@@ -39,7 +39,8 @@ fn manage_people(ada: &mut Browser) {
     ada.wait_for(css("[data-testid=confirm]").showing("Remove maria?"));
     ada.click(button("Remove person"));
     ada.wait_for(css(maria).showing("Removed"));
-    act_on(ada, maria, "Invite again");
+    act_on(ada, maria, "Bring back");
+    ada.click(named("dialog button", "Bring back"));
     assert!(secret(ada).contains("/invite#maria/"));
     ada.fill("main [type=search]", "MAR");
     ada.until("one row", r#"return document.querySelectorAll("[data-testid=user]").length === 1"#);

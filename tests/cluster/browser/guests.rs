@@ -167,7 +167,7 @@ fn an_admin_brings_back_a_guest_whose_date_has_passed() {
     ada.click(button("Extend access"));
     ada.click("[data-testid=extend-guest] [type=submit]");
     ada.fill(OWN_PASSWORD, PASSWORD);
-    ada.click(button("Invite again"));
+    ada.click(button("Bring back"));
     let link = text(ada, "secret");
     let bob = &mut Browser::start(LAPTOP);
     accept(bob, &json!({ "link": link }), "bob");
@@ -203,7 +203,7 @@ fn an_admin_who_becomes_a_guest_loses_the_ticked_secrets() {
 
 #[test]
 #[ignore = "needs the packages chromium and chromium-driver"]
-fn the_reset_of_a_stolen_admin_ends_the_thiefs_secrets_and_names_the_thiefs_accounts() {
+fn the_reset_of_a_stolen_admin_ends_the_thiefs_secrets_and_suspends_the_thiefs_accounts() {
     let (cluster, tokens) = closed(SMALL);
     operate(&cluster, "user change bob --admin true").is(0, &[]);
     let thief = Person(&cluster, &tokens["member"]);
@@ -222,10 +222,34 @@ fn the_reset_of_a_stolen_admin_ends_the_thiefs_secrets_and_names_the_thiefs_acco
     ada.fill(OWN_PASSWORD, PASSWORD);
 
     let opened = text(ada, "opened-accounts");
-    assert!(opened.contains("@helper · Admin") && opened.ends_with("@kim"), "{opened}");
+    assert!(opened.contains("@helper · Admin") && opened.contains("@kim"), "{opened}");
     picture_in_each_look(ada, "admin-stolen-link");
     let webhooks = Person(&cluster, &tokens["admin"]).does("GET", "/v1/webhooks", &Value::Null).to_string();
     assert!(!webhooks.contains("general"), "{webhooks}");
+
+    ada.click(button("Done"));
+    let token = crate::features::people::scim_token(&cluster);
+    let scim = Person(&cluster, &token);
+    let user = |name: &str, active| json!({ "userName": "jsmith", "displayName": name, "active": active });
+    scim.does("POST", "/scim/v2/Users", &user("John Smith", true));
+    for (name, active) in [("John Smith", false), ("Jane Smith", true)] {
+        scim.does("PUT", "/scim/v2/Users/jsmith", &user(name, active));
+    }
+
+    open(ada, &cluster, "/admin/people");
+    ada.wait_for(css("[data-testid=waiting]").showing("Jane Smith wants to use this account"));
+    ada.wait_for(css("[data-handle=kim]").showing("Suspended"));
+    picture_in_each_look(ada, "admin-suspensions");
+    ada.click(named("[data-testid=suspended] label", "Select all"));
+    ada.click(button("Bring back"));
+    ada.fill(OWN_PASSWORD, PASSWORD);
+    ada.wait_for(css("[data-testid=decisions]").showing("/invite#kim/"));
+    ada.click(button("Done"));
+    ada.wait_for_no("[data-testid=suspended]");
+
+    ada.click("[data-testid=waiting] [name=jsmith]");
+    ada.click(button("Same person"));
+    ada.wait_for_no("[data-testid=waiting]");
 }
 
 /// Returns the guest's link.

@@ -11,6 +11,7 @@ import { confirmed, openDialog } from "../ui/dialog.js";
 import { Field, Form } from "../ui/form.js";
 import { openMenu } from "../ui/menu.js";
 import { attempt, isDone, toast } from "../ui/toast.js";
+import { resume } from "./decisions.js";
 import { changeGuest, extendGuest, makeMember } from "./guests.js";
 import { isOfDirectory, showLink, userPath } from "./parts.js";
 import { remove } from "./removal.js";
@@ -120,16 +121,21 @@ async function unblock({ handle }) {
   }
 }
 
-/** A new date alone brings no removed guest back. That needs a link, or the directory. @param {FoundUser} user */
-export async function extendAccess(user) {
-  if (!await extendGuest(user) || !user.disabled) return;
-  const [action, text, run] = isOfDirectory(user)
-    ? [t("Unblock"), t("The company’s directory then decides again whether this person has access."), unblock]
-    : [t("Invite again"), t("The account stays removed until its new link is used."), makeLink];
-  if (await confirmed({ title: t("Bring {name} back?", { name: nameOf(user.handle) }), text, action })) await run(user);
+/** @param {FoundUser} user */
+async function bringBack({ handle }) {
+  const title = t("Bring {name} back?", { name: nameOf(handle) });
+  const text = t(
+    "This opens the account with all its private conversations. For another person, add a new account instead.",
+  );
+  if (await confirmed({ title, text, action: t("Bring back") })) await resume([handle]);
 }
 
-/** @param {HTMLElement} anchor @param {FoundUser} user @param {() => void} onChange */
+/** A new date alone brings no removed guest back. @param {FoundUser} user */
+export async function extendAccess(user) {
+  if (await extendGuest(user) && user.disabled) await bringBack(user);
+}
+
+/** @param {HTMLElement} anchor @param {FoundUser & { isSuspended?: boolean }} user @param {() => void} onChange */
 export function openAccountMenu(anchor, user, onChange) {
   const run = (/** @type {(user: FoundUser) => Promise<void>} */ action) => () => attempt(action(user)).then(onChange);
   const isGuest = user.reach === "guest";
@@ -148,7 +154,7 @@ export function openAccountMenu(anchor, user, onChange) {
       isGuest && user.ends_at && { label: t("Extend access"), icon: "date", run: run(extendAccess) },
       isActivePerson && isGuest && { label: t("Make member"), icon: "people", run: run(makeMember) },
       !(user.disabled && (isManaged || hasEnded)) &&
-      { label: statusOf(user, Date.now()).action, icon: "key", run: run(makeLink) },
+      { label: statusOf(user, Date.now()).action, icon: "key", run: run(user.disabled ? bringBack : makeLink) },
       session.value?.mail && isActivePerson &&
       { label: t("Mail a link"), icon: "send", run: run(mailLink) },
       !user.disabled && (user.has_password || user.seen_at) &&
@@ -158,11 +164,11 @@ export function openAccountMenu(anchor, user, onChange) {
       user.picture && { label: t("Remove photo"), icon: "image", run: run(removePicture) },
       isActivePerson && { label: t("Sign out everywhere"), icon: "leave", run: run(signOut) },
       // An admin's own page would be signed out before it shows the link.
-      isActivePerson && user.handle !== me() &&
+      user.kind !== "bot" && user.handle !== me() &&
       { label: t("Reset stolen account"), icon: "lock", run: run(resetStolen) },
       "-",
       user.details?.blocked && isManaged && !hasEnded && { label: t("Unblock"), icon: "lock", run: run(unblock) },
-      !user.disabled &&
+      (!user.disabled || user.isSuspended) &&
       {
         label: isManaged ? t("Block now") : t("Remove"),
         icon: isManaged ? "lock" : "delete",

@@ -23,7 +23,7 @@ const KINDS = [
   [t("Admin roles"), "admin_made,admin_ended"],
   [
     t("People"),
-    "user_added,user_disabled,user_enabled,access_brought_back,member_admitted,email_changed,join_link_created,join_link_ended",
+    "user_added,user_disabled,user_enabled,user_suspended,token_suspended,person_confirmed,person_not_confirmed,access_brought_back,member_admitted,email_changed,join_link_created,join_link_ended",
   ],
   [t("Guests and groups"), "guest_set,access_widened,group_added,group_changed,group_removed"],
   [

@@ -14,8 +14,10 @@ import { showCredentials } from "./app.js";
 import { done } from "./parts.js";
 /** @import { KnownSecret } from "../../api/types.js" */
 
-/** @param {KnownSecret} secret */
-function titleOf({ kind, user, name, channel }) {
+/** @typedef {Pick<KnownSecret, "kind" | "user" | "id"> & Partial<Pick<KnownSecret, "name" | "channel">>} NamedSecret */
+
+/** @param {NamedSecret} secret */
+export function titleOf({ kind, user, name, channel }) {
   if (kind === "app") return t("{name}: tokens and secret", { name: nameOf(user) });
   if (channel) return t("Webhook for {channel}", { channel: labelOf(channel) });
   return name
@@ -47,7 +49,7 @@ export const secretsField = (secrets, name) =>
     secrets.map(secretBox),
   );
 
-/** It throws if the secret still works. @param {KnownSecret} secret */
+/** It throws if the secret still works. @param {NamedSecret} secret */
 async function endSecret({ kind, user, id }) {
   // This endpoint revokes any token of another account.
   if (kind !== "app") return await request("DELETE", withQuery(`/v1/webhooks/${id}`, { user }));
@@ -56,7 +58,7 @@ async function endSecret({ kind, user, id }) {
   await showCredentials(answer.body, t("New secrets of {name}", { name: nameOf(user) })).closed;
 }
 
-/** Apps come last, because their renewal ends their other tokens. A failure stops no other secret. @param {KnownSecret[]} secrets */
+/** Apps come last, because their renewal ends their other tokens. A failure stops no other secret. @param {NamedSecret[]} secrets */
 export async function endSecrets(secrets) {
   /** @type {string[]} */
   const failures = [];

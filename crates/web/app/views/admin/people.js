@@ -1,20 +1,22 @@
 // The tab with all accounts: invites people, and filters and lists them.
 
+import { get } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { showNumber, t } from "../../lib/language.js";
 import { searchPeople } from "../../store/people.js";
 import { Filter } from "../ui/form.js";
+import { useLoad } from "../ui/loading.js";
 import { openMenu } from "../ui/menu.js";
 import { More, usePages } from "../ui/pages.js";
 import { Empty } from "../ui/screen.js";
 import { InviteButton } from "./invite.js";
 import { isOfDirectory } from "./parts.js";
 import { GuestTable, MemberTable } from "./people-rows.js";
+import { Suspensions } from "./suspensions.js";
 import { loadTotals } from "./totals.js";
-import { Withheld } from "./withheld.js";
-/** @import { FoundUser } from "../../api/types.js" */
+/** @import { FoundUser, SuspensionList } from "../../api/types.js" */
 
 const PAGE_ROWS = 50;
 const MANAGED = t("Rename or remove the directory’s people in the company’s directory.");
@@ -56,7 +58,14 @@ export function People() {
   const [show, setShow] = useState("all");
   const list = useAccounts(typed.trim(), show === "all" ? "members" : show);
   const guests = useAccounts(typed.trim(), show === "all" ? "guests" : "");
-  const reload = () => [list.reload(), guests.reload(), loadTotals()];
+  const suspensions = useLoad("", () => /** @type {Promise<SuspensionList>} */ (get("/v1/suspensions")));
+  const reload = () => [list.reload(), guests.reload(), suspensions.reload(), loadTotals()];
+
+  const suspended = new Set(
+    suspensions.value?.accounts.filter(({ reasons }) => reasons.length).map(({ handle }) => handle),
+  );
+  const marked = (/** @type {FoundUser[]} */ users) =>
+    users.map((user) => ({ ...user, isSuspended: user.disabled && suspended.has(user.handle) }));
   const choose = (/** @type {any} */ event) =>
     openMenu(event.currentTarget, {
       label: t("Show|name of a filter menu"),
@@ -75,15 +84,15 @@ export function People() {
       h("button", filter, FILTERS[show], icon("down", "s")),
       h(InviteButton, { onInvited: reload }),
     ),
-    h(Withheld, { onChange: reload }),
+    suspensions.value && h(Suspensions, { list: suspensions.value, onChange: reload }),
     guests.items.length > 0 && [
       heading(t("Guests"), guests.total, t("They see only their channels, and the people in them.")),
-      h(GuestTable, { users: guests.items, onChange: reload }),
+      h(GuestTable, { users: marked(guests.items), onChange: reload }),
       h(More, { list: guests }),
     ],
     list.items.length > 0 && [
       heading(show === "all" ? t("Members") : FILTERS[show], list.total, list.items.some(isOfDirectory) ? MANAGED : ""),
-      h(MemberTable, { users: list.items, onChange: reload }),
+      h(MemberTable, { users: marked(list.items), onChange: reload }),
     ],
     list.isEmpty && !guests.items.length &&
     h(Empty, { icon: "people", title: t("Nobody matches"), text: t("Try other words, or another filter.") }),

@@ -5,12 +5,13 @@ import { t } from "../../lib/language.js";
 
 /**
  * `action` names the next link for the account. The users of a sign-in proxy are active without a password.
- * @param {Pick<FoundUser, "disabled" | "has_password" | "seen_at" | "kind" | "invitation_expires_at">} user
+ * @param {Pick<FoundUser, "disabled" | "has_password" | "seen_at" | "kind" | "invitation_expires_at"> & { isSuspended?: boolean }} user
  * @param {number} now
  * @returns {{ label: string, action: string, isPending?: boolean, isInvited?: boolean }}
  */
-export function statusOf({ disabled, has_password, seen_at, kind, invitation_expires_at: end }, now) {
-  if (disabled) return { label: t("Removed|state"), action: t("Invite again") };
+export function statusOf({ disabled, has_password, seen_at, kind, invitation_expires_at: end, isSuspended }, now) {
+  if (isSuspended) return { label: t("Suspended"), action: t("Bring back") };
+  if (disabled) return { label: t("Removed|state"), action: t("Bring back") };
   if (has_password) return { label: t("Active"), action: t("Reset password") };
   if (kind === "bot") return { label: t("Active"), action: t("New link") };
   if (end && Date.parse(end) > now) {

@@ -1,4 +1,4 @@
-// Throws a thief out of an account. It also ends the secrets that the account has seen, and names the accounts that it has opened.
+// Throws a thief out of an account, and shows what is suspended because the thief may have opened it.
 
 import { get } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
@@ -6,10 +6,13 @@ import { t } from "../../lib/language.js";
 import { nameOf } from "../../store/people.js";
 import { askAsAdmin } from "../account/password.js";
 import { openDialog } from "../ui/dialog.js";
-import { Form } from "../ui/form.js";
-import { distinct, endSecrets, secretsField } from "./known-secrets.js";
-import { ending, showLink, userPath } from "./parts.js";
+import { Field, Form } from "../ui/form.js";
+import { distinct, endSecrets, secretsField, titleOf } from "./known-secrets.js";
+import { done, ending, showLink, userPath } from "./parts.js";
 /** @import { FoundUser, OpenedAccount, Removal, StolenReset } from "../../api/types.js" */
+
+/** A theft may go unnoticed for 30 days. */
+const THEFT_MS = 30 * 86_400_000;
 
 /** @param {OpenedAccount} account */
 const openedRow = ({ handle, admin }) =>
@@ -18,47 +21,62 @@ const openedRow = ({ handle, admin }) =>
     : ending("person", nameOf(handle), `@${handle}`);
 
 /** @param {StolenReset} reset */
-function openedAccounts({ handle, opened }) {
-  if (opened?.length === 0) return null;
+function suspendedList({ handle, opened, tokens }) {
+  if (opened?.length === 0 && !tokens.length) return null;
 
   const name = nameOf(handle);
   const text = opened
-    ? t("{name} has lately added these people, made them admins, or made password links for them.", { name })
+    ? t("These are suspended. Under “People”, you can bring back those that you trust, with new credentials.")
     : t("The list could not be read. Look in the audit log for the people whom {name} has added or changed.", { name });
+  const rows = [
+    ...opened?.map(openedRow) ?? [],
+    ...tokens.map((token) => ending("key", titleOf(token), `@${token.user}`)),
+  ];
   return h(
     "section",
     { "data-testid": "opened-accounts" },
     h("h3", null, t("The thief may have other accounts")),
-    h("p", { class: "meta" }, text, " ", t("Remove or reset each account that you do not trust.")),
-    opened && h("ul", { class: "admin-endings" }, opened.map(openedRow)),
+    h("p", { class: "meta" }, text),
+    rows.length > 0 && h("ul", { class: "admin-endings" }, rows),
   );
 }
 
+/** A suspended or removed person gets no link. @param {StolenReset} reset @param {boolean} isClosed */
+function showResult(reset, isClosed) {
+  if (!isClosed) return showLink(reset, true, suspendedList(reset));
+  const title = t("The account stays closed until you bring it back");
+  openDialog({ title }, (close) => [suspendedList(reset), done(close)]);
+}
+
 /** @param {FoundUser} user */
-export async function resetStolen({ handle }) {
+export async function resetStolen({ handle, disabled }) {
   const name = nameOf(handle);
   /** @type {Removal} */
   const removal = await get(`${userPath(handle)}/removal`);
+  const monthAgo = new Date(Date.now() - THEFT_MS).toISOString().slice(0, 10);
   const secrets = distinct(removal.secrets);
   const text = [
     t("This ends its password, second factor, passkeys, sessions, tokens, webhooks, devices and e-mail address."),
     t("The person keeps their role and messages, and gets back in with a new link."),
+    t("The accounts, apps and webhooks that it has opened since the theft are suspended."),
   ].join(" ");
 
   await openDialog({ title: t("Was the account of {name} stolen?", { name }), testid: "confirm" }, (close) => {
     const send = async (/** @type {Record<string, string>} */ fields) => {
-      const answer = await askAsAdmin("POST", `${userPath(handle)}/stolen`, {});
+      const since = new Date(`${fields.since}T00:00`).toISOString();
+      const answer = await askAsAdmin("POST", `${userPath(handle)}/stolen`, { since });
       if (answer.status !== 201) return answer;
       close();
 
       // This also runs if the dialog was closed meanwhile. The secrets come first, because the thief can still use them.
       await endSecrets(secrets.filter(({ id }) => fields[id]));
-      showLink(answer.body, true, openedAccounts(answer.body));
+      showResult(answer.body, disabled);
     };
     return h(
       Form,
       { testid: "stolen", action: t("Reset"), danger: true, cancel: close, send },
       h("p", { class: "muted" }, text),
+      h(Field, { label: t("Earliest day of the theft"), name: "since", type: "date", required: true, value: monthAgo }),
       secrets.length > 0 && secretsField(secrets, name),
     );
   }).closed;

@@ -58,7 +58,13 @@ export const showInstructions = ({ name, kind, url, key }) =>
   url && openDialog({ title: name, testid: "source-address" }, (close) => [
     h(Secret, { label: INSTRUCTIONS[kind], secret: url }),
     key && h(Secret, { label: t("Key|secret"), secret: key }),
-    h("p", { class: "meta" }, t("Keep it secret. Anybody who has it can ring your team.")),
+    h(
+      "p",
+      { class: "meta" },
+      t("Keep it secret. Anybody who has it can ring your team."),
+      " ",
+      t("You cannot see it again."),
+    ),
     h("div", { class: "buttons" }, button(t("Done"), close, { class: "button primary" })),
   ]);
 

@@ -1,4 +1,4 @@
-// The sections of a team's sources and heartbeats. A row shows only the end of its secret.
+// The sections of a team's sources and heartbeats. A secret is shown only once, when it is made.
 
 import { request } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
@@ -7,11 +7,10 @@ import { t } from "../../lib/language.js";
 import { dotted, lasted } from "../alerts/words.js";
 import { showWhen } from "../times/when.js";
 import { confirmed } from "../ui/dialog.js";
-import { copy } from "../ui/form.js";
 import { chosenMark } from "../ui/menu.js";
 import { attempt } from "../ui/toast.js";
 import { useWatch } from "../ui/watch.js";
-import { actionsButton, addButton, button, mayRemove, said, teamSection, useAnswer } from "./parts.js";
+import { actionsButton, addButton, mayRemove, said, teamSection, useAnswer } from "./parts.js";
 import { teamApi } from "./saving.js";
 import { openSourceForm, showInstructions, showPeriod, SOURCE_KINDS } from "./source-dialogs.js";
 /** @import { AlertSource, OnCallTeam } from "../../api/types.js" */
@@ -34,21 +33,6 @@ async function remove(path, { id, name }) {
   if (await mayRemove(name, t("It can no longer send alerts. Its open alerts stay open."))) {
     await request("DELETE", `${path}/${id}`);
   }
-}
-
-/** A source with a key has two things to copy, so its button opens the dialog. @param {AlertSource} source */
-function address(source) {
-  const { url, key } = source;
-  if (!url) return null;
-
-  const shown = (key ?? url).replace(/^https?:\/\//, "").replace(/[^/]*([^/]{4})$/, "••••$1");
-  return [
-    h("span", { class: "cut" }, shown),
-    button(icon("copy", "s"), () => key ? showInstructions(source) : copy(url), {
-      class: "tool",
-      "aria-label": `${t("Copy the address")}: ${source.name}`,
-    }),
-  ];
 }
 
 /** @param {AlertSource} source */
@@ -82,7 +66,7 @@ function ringItems({ kind, only_high, paused_until }, save) {
 
 /** @param {{ source: AlertSource, path: string, mayEdit: boolean, reload: () => unknown }} props */
 function Row({ source, path, mayEdit, reload }) {
-  const { name, kind, every_s, error, url } = source;
+  const { name, kind, every_s, error } = source;
   const isHeartbeat = kind === "heartbeat";
   return h(
     "li",
@@ -94,12 +78,10 @@ function Row({ source, path, mayEdit, reload }) {
       { class: "muted" },
       dotted([every_s ? showPeriod(every_s) : SOURCE_KINDS[kind], source.only_high && t("Only high")]),
     ),
-    h("span", { class: "on-call-address" }, address(source)),
     stateOf(source),
     mayEdit && actionsButton(name, [
-      url && { label: t("How to connect it"), icon: "link", run: () => showInstructions(source) },
       { label: t("Edit"), icon: "edit", run: () => openSourceForm({ path, title: name, isHeartbeat, source }, reload) },
-      url &&
+      kind !== "problems" &&
       { label: t("Replace the secret"), icon: "key", run: () => attempt(replaceSecret(path, source)).then(reload) },
       "-",
       ...ringItems(source, (change) => attempt(request("PATCH", `${path}/${source.id}`, change)).then(reload)),
