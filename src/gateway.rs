@@ -258,7 +258,7 @@ pub fn client_api(handle: Arc<dyn GatewayHandle>, settings: &Settings, outgoing:
         sessions: SessionLimits { idle_hours: sessions.idle_hours, lifetime_hours: sessions.lifetime_hours },
         requests_per_second_max: gateway.requests_per_second_max,
         // A gateway cannot start without a secret, so the random fallback is for tests.
-        secret: settings.secret().map_or_else(|_| fresh_key(), |secret| secret.as_str().to_owned()),
+        secrets: settings.secrets().unwrap_or_else(|_| fresh_key().as_str().into()),
         proxies: Proxies::new(&gateway.sign_in_proxies, &gateway.forwarding_proxies),
         origins: Origins::new(&gateway.url, &gateway.allowed_origins),
         url: settings.gateway_url(),

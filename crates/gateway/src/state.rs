@@ -27,7 +27,7 @@ use crate::upkeep::file_limits::{GatewayFileLimits, OwnFileLimits};
 use ipnet::IpNet;
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_chat::{TokenId, UserName};
-use lockstep_net::Connections;
+use lockstep_net::{Connections, Secrets};
 use lockstep_outgoing::openid::Traffic;
 use lockstep_outgoing::options::OutgoingOptions;
 use lockstep_protocol::walls::Wall;
@@ -98,7 +98,7 @@ pub struct Options {
     /// 0 selects the default.
     pub requests_per_second_max: u32,
     /// Signs tickets and the links in mails. All gateways of a cluster need the same one.
-    pub secret: String,
+    pub secrets: Secrets,
     pub proxies: Proxies,
     pub origins: Origins,
     pub url: String,
@@ -111,7 +111,7 @@ pub struct Options {
 
 impl ClientApi {
     pub fn new(gateway: Arc<dyn GatewayHandle>, options: Options) -> Self {
-        let outgoing = Outgoing::new(options.outgoing, &options.secret);
+        let outgoing = Outgoing::new(options.outgoing, options.secrets.clone());
         let service = ClientService::new(gateway.clone(), options.sessions).with_policy(outgoing.policy.clone());
         let rates = RequestRate::new(options.requests_per_second_max);
         let service = if rates.throttles_reads() { service.with_read_throttle() } else { service };
@@ -128,8 +128,8 @@ impl ClientApi {
             arrival_batcher: Batcher::default(),
             memory: Memory::default(),
             cpu: CpuBudget::default(),
-            tickets: Tickets::new(&options.secret),
-            seals: Seals::new(&options.secret),
+            tickets: Tickets::new(options.secrets.clone()),
+            seals: Seals::new(options.secrets.clone()),
             signals: Signals::default(),
             media: Media::default(),
             outgoing,
@@ -188,7 +188,7 @@ impl ClientApi {
         if let Some(value) = self.seals.open(seal) {
             return Ok(Some(value));
         }
-        Ok(self.service.lasting_seals().await?.open(seal))
+        Ok(self.service.open_lasting(seal).await?)
     }
 }
 

@@ -6,6 +6,11 @@ pub mod acceptor;
 mod connections;
 pub mod descriptors;
 pub mod forms;
+mod secrets;
 pub mod tls;
 
 pub use connections::Connections;
+pub use secrets::Secrets;
+
+/// A process that uses a certificate or the cluster's secret this long after their files have changed gets the new ones.
+pub const RELOAD_INTERVAL: std::time::Duration = std::time::Duration::from_secs(2);

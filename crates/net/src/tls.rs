@@ -11,11 +11,12 @@ mod stream;
 pub use memory::Certified;
 pub use stream::ClientStream;
 
+use crate::RELOAD_INTERVAL;
 use std::fmt::Display;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Instant, SystemTime};
 use tokio_rustls::rustls::client::WebPkiServerVerifier;
 use tokio_rustls::rustls::client::danger::ServerCertVerifier;
 use tokio_rustls::rustls::crypto::{CryptoProvider, ring};
@@ -23,9 +24,6 @@ use tokio_rustls::rustls::pki_types::pem::{self, PemObject};
 use tokio_rustls::rustls::pki_types::{CertificateDer, InvalidDnsNameError, PrivateKeyDer, ServerName, UnixTime};
 use tokio_rustls::rustls::server::WebPkiClientVerifier;
 use tokio_rustls::rustls::{ClientConfig, Error, RootCertStore, ServerConfig};
-
-/// The shortest time between two checks of the files. Only `Reloadable::get` checks them.
-const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Files in PEM.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -164,7 +162,7 @@ impl<T> Reloadable<T> {
     /// The value from the latest files that were valid.
     pub fn get(&self) -> Arc<T> {
         let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
-        if current.looked_at.elapsed() < POLL_INTERVAL {
+        if current.looked_at.elapsed() < RELOAD_INTERVAL {
             return current.made.clone();
         }
         current.looked_at = Instant::now();

@@ -23,9 +23,11 @@ use lockstep_net::tls::{ClientStream, faults};
 use lockstep_protocol::ids::Address;
 use lockstep_protocol::message::PROTOCOL_VERSION;
 use lockstep_protocol::version::{FIRST, NEWEST, OLDEST_SERVED};
+use std::cell::RefCell;
 use std::collections::HashMap;
 use std::io::Error;
-use std::sync::{Mutex, PoisonError};
+use std::rc::Rc;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
@@ -63,46 +65,84 @@ pub enum RequestFailed {
     Denied(String),
 }
 
-/// A client for one thread. `own_name` is the name of this process.
-pub fn client(key: impl Into<PeerKey>, own_name: &str, connections_max: usize) -> awc::Client {
-    connecting_within(CONNECT_TIMEOUT, key.into(), own_name, None, connections_max)
+/// A client for one thread. Clones share the connections.
+///
+/// Each secret gets connections of its own. An older connection may lead to a removed machine, whose certificate was
+/// still trusted at the time, and which must never see the new secret.
+#[derive(Clone)]
+pub struct Client(Rc<Pool>);
+
+struct Pool {
+    key: PeerKey,
+    connect_timeout: Duration,
+    own_name: String,
+    own_url: Option<String>,
+    connections_max: usize,
+    /// The library's client, with the secret that it sends.
+    current: RefCell<Option<(Arc<str>, awc::Client)>>,
+}
+
+impl Client {
+    fn new(connect_timeout: Duration, key: PeerKey, name: &str, url: Option<&str>, connections_max: usize) -> Self {
+        let (own_name, own_url) = (name.to_owned(), url.map(str::to_owned));
+        Self(Rc::new(Pool { key, connect_timeout, own_name, own_url, connections_max, current: RefCell::default() }))
+    }
+
+    pub(crate) fn secret(&self) -> Arc<str> {
+        self.0.key.secrets.current()
+    }
+
+    fn current(&self) -> awc::Client {
+        let secret = self.secret();
+        let mut current = self.0.current.borrow_mut();
+        current.take_if(|(sent, _)| *sent != secret);
+        current.get_or_insert_with(|| (secret.clone(), self.0.sending(&secret))).1.clone()
+    }
+
+    pub fn get(&self, url: impl AsRef<str>) -> awc::ClientRequest {
+        self.current().get(url.as_ref())
+    }
+
+    pub fn ws(&self, url: String) -> awc::ws::WebsocketsRequest {
+        self.current().ws(url)
+    }
+}
+
+/// `own_name` is the name of this process.
+pub fn client(key: impl Into<PeerKey>, own_name: &str, connections_max: usize) -> Client {
+    Client::new(CONNECT_TIMEOUT, key.into(), own_name, None, connections_max)
 }
 
 /// Like `client`, but also sends the URL at which browsers reach this gateway.
-pub fn gateway_client(key: &PeerKey, own_name: &str, own_url: Option<&str>, connections_max: usize) -> awc::Client {
-    connecting_within(CONNECT_TIMEOUT, key.clone(), own_name, own_url, connections_max)
+pub fn gateway_client(key: &PeerKey, own_name: &str, own_url: Option<&str>, connections_max: usize) -> Client {
+    Client::new(CONNECT_TIMEOUT, key.clone(), own_name, own_url, connections_max)
 }
 
 /// A client for the second try after a connection broke.
-pub fn reconnecting_client(key: &PeerKey, own_name: &str) -> awc::Client {
-    connecting_within(RECONNECT_TIMEOUT, key.clone(), own_name, None, 1)
+pub fn reconnecting_client(key: &PeerKey, own_name: &str) -> Client {
+    Client::new(RECONNECT_TIMEOUT, key.clone(), own_name, None, 1)
 }
 
-fn connecting_within(
-    patience: Duration,
-    key: PeerKey,
-    own_name: &str,
-    own_url: Option<&str>,
-    connections_max: usize,
-) -> awc::Client {
-    let secret = key.secret.clone();
-    let connector = awc::Connector::new()
-        .connector(connector(key))
-        .timeout(patience)
-        .conn_keep_alive(KEEP_ALIVE)
-        .conn_lifetime(Duration::from_secs(24 * 3_600))
-        .limit(connections_max);
-    let client = awc::Client::builder()
-        .connector(connector)
-        .disable_timeout()
-        .disable_redirects()
-        .add_default_header((SECRET_HEADER, &*secret))
-        .add_default_header((FROM_HEADER, own_name))
-        .add_default_header((VERSION_HEADER, PROTOCOL_VERSION.to_string()))
-        .add_default_header((SPEAKS_HEADER, NEWEST.to_string()));
-    match own_url {
-        Some(url) => client.add_default_header((URL_HEADER, url)).finish(),
-        None => client.finish(),
+impl Pool {
+    fn sending(&self, secret: &str) -> awc::Client {
+        let connector = awc::Connector::new()
+            .connector(connector(self.key.clone()))
+            .timeout(self.connect_timeout)
+            .conn_keep_alive(KEEP_ALIVE)
+            .conn_lifetime(Duration::from_secs(24 * 3_600))
+            .limit(self.connections_max);
+        let client = awc::Client::builder()
+            .connector(connector)
+            .disable_timeout()
+            .disable_redirects()
+            .add_default_header((SECRET_HEADER, secret))
+            .add_default_header((FROM_HEADER, self.own_name.as_str()))
+            .add_default_header((VERSION_HEADER, PROTOCOL_VERSION.to_string()))
+            .add_default_header((SPEAKS_HEADER, NEWEST.to_string()));
+        match self.own_url.as_deref() {
+            Some(url) => client.add_default_header((URL_HEADER, url)).finish(),
+            None => client.finish(),
+        }
     }
 }
 
@@ -149,9 +189,10 @@ pub fn url(of: &Address, call: &str) -> String {
 }
 
 /// Posts `body`, and returns the body of the answer.
-pub async fn post(client: &awc::Client, url: &str, body: Bytes, patience: Duration) -> Result<Bytes, RequestFailed> {
-    let answered =
-        async { read(client.post(url).insert_header((CLOCK_HEADER, wall_clock::now().0)).send_body(body).await).await };
+pub async fn post(client: &Client, url: &str, body: Bytes, patience: Duration) -> Result<Bytes, RequestFailed> {
+    let answered = async {
+        read(client.current().post(url).insert_header((CLOCK_HEADER, wall_clock::now().0)).send_body(body).await).await
+    };
     within(patience, answered).await
 }
 
@@ -163,7 +204,7 @@ pub async fn get(question: awc::ClientRequest, patience: Duration) -> Result<Byt
 
 /// Like `get`, but also returns the versions from the headers of the answer. Sends no `CLOCK_HEADER`.
 pub async fn get_with_versions(
-    client: &awc::Client,
+    client: &Client,
     url: &str,
     patience: Duration,
 ) -> Result<(Bytes, Versions), RequestFailed> {
@@ -301,6 +342,38 @@ mod tests {
         let answered = asked_with_version("HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\nx", OLDEST_SERVED - 1).await;
 
         assert_eq!(answered, Err(RequestFailed::Denied(format!("its program {TOO_OLD}"))));
+    }
+
+    /// The peer keeps its connections open, as a removed machine could.
+    #[actix_rt::test]
+    async fn a_new_secret_is_never_sent_over_an_older_connection() {
+        let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
+        let url = format!("http://{}/", listener.local_addr().expect("bound"));
+        let answer = |mut stream: std::net::TcpStream, number: usize| {
+            while stream.read(&mut [0; 4_096]).is_ok_and(|count| count > 0) {
+                let answer =
+                    format!("HTTP/1.1 200 OK\r\n{SPEAKS_HEADER}: {NEWEST}\r\nContent-Length: 1\r\n\r\n{number}");
+                let _ = stream.write_all(answer.as_bytes()); // The client may have gone.
+            }
+        };
+        std::thread::spawn(move || {
+            for (number, stream) in listener.incoming().flatten().enumerate().take(2) {
+                std::thread::spawn(move || answer(stream, number));
+            }
+        });
+
+        let file = tempfile::NamedTempFile::new().expect("a file");
+        std::fs::write(&file, "old").expect("written");
+        let secrets =
+            lockstep_net::Secrets::follow(file.path(), |path| Ok(Vec::from_iter(std::fs::read_to_string(path))));
+        let client = client(PeerKey::new(secrets.expect("a secret"), None, false).expect("a key"), "n1", 1);
+        let connection = async || get(client.get(&url), Duration::from_secs(60)).await.expect("an answer");
+        assert_eq!([connection().await, connection().await], ["0", "0"]);
+
+        std::fs::write(&file, "new").expect("written");
+        file.as_file().set_modified(std::time::UNIX_EPOCH).expect("another time");
+        actix_rt::time::sleep(lockstep_net::RELOAD_INTERVAL).await;
+        assert_eq!(connection().await, "1");
     }
 
     async fn asked(answer: String) -> Result<Bytes, RequestFailed> {

@@ -6,8 +6,10 @@
 
 use crate::http::Refusals;
 use actix_rt::net::TcpStream;
+use constant_time_eq::constant_time_eq;
 use lockstep_net::acceptor::tls::{Plain, Tls};
 use lockstep_net::tls::{ClientStream, Reloadable, TlsFiles, faults, server_name};
+use lockstep_net::{RELOAD_INTERVAL, Secrets};
 use lockstep_protocol::ids::Address;
 use std::collections::HashMap;
 use std::io::{self, Error, ErrorKind};
@@ -22,7 +24,7 @@ const PLAIN_FOR: Duration = Duration::from_secs(10);
 /// The secret and the certificate.
 #[derive(Clone)]
 pub struct PeerKey {
-    pub secret: Arc<str>,
+    pub secrets: Secrets,
     tls: Option<Arc<PeerTls>>,
     /// The setting `cluster.allow_remote_without_tls`.
     pub allows_remote_without_tls: bool,
@@ -39,7 +41,7 @@ struct PeerTls {
 }
 
 impl PeerKey {
-    pub fn new(secret: &str, files: Option<&TlsFiles>, is_required: bool) -> Result<Self, String> {
+    pub fn new(secrets: Secrets, files: Option<&TlsFiles>, is_required: bool) -> Result<Self, String> {
         let tls = |files: &TlsFiles| {
             let plain = if is_required { Plain::Never } else { Plain::Always };
             let server = Arc::new(Tls::read(files, plain)?);
@@ -49,7 +51,27 @@ impl PeerKey {
             let warnings = Refusals::default();
             Ok::<_, String>(Arc::new(PeerTls { server, client, is_required, files, plain, warnings }))
         };
-        Ok(Self { secret: secret.into(), tls: files.map(tls).transpose()?, allows_remote_without_tls: false })
+        Ok(Self { secrets, tls: files.map(tls).transpose()?, allows_remote_without_tls: false })
+    }
+
+    /// The duration of the comparison does not reveal how close a guess was.
+    pub(crate) fn accepts(&self, secret: &[u8]) -> bool {
+        self.secrets.accepted().iter().any(|accepted| constant_time_eq(accepted.as_bytes(), secret))
+    }
+
+    /// Runs the task of a web socket until the secret that opened it is retired. Otherwise a removed machine would keep
+    /// its access for as long as its connections last.
+    pub(crate) async fn run_while_accepted(self, secret: Vec<u8>, task: impl Future<Output = ()>) {
+        let retired = async {
+            while self.accepts(&secret) {
+                tokio::time::sleep(RELOAD_INTERVAL / 4).await;
+            }
+        };
+        tokio::select! {
+            biased;
+            () = retired => {}
+            () = task => {}
+        }
     }
 
     /// For the peer port. None: it speaks plain HTTP.
@@ -115,7 +137,7 @@ impl PeerTls {
 /// Without a certificate.
 impl From<&str> for PeerKey {
     fn from(secret: &str) -> Self {
-        Self { secret: secret.into(), tls: None, allows_remote_without_tls: false }
+        Self { secrets: secret.into(), tls: None, allows_remote_without_tls: false }
     }
 }
 

@@ -230,9 +230,9 @@ struct LaneTask {
     context: Arc<LaneContext>,
     to: Address,
     lane: Lane,
-    client: awc::Client,
+    client: peer_http::Client,
     /// The client for the retry after a broken connection. It has a short connect timeout.
-    retry_client: awc::Client,
+    retry_client: peer_http::Client,
     envelopes: mpsc::Receiver<Envelope>,
 }
 
@@ -368,7 +368,7 @@ impl LaneTask {
 }
 
 async fn post_twice(
-    [client, retry_client]: [&awc::Client; 2],
+    [client, retry_client]: [&peer_http::Client; 2],
     url: &str,
     body: Bytes,
     patience: Duration,
@@ -410,14 +410,14 @@ async fn address_changed(watched: &mut watch::Receiver<Option<Address>>, address
 }
 
 /// Returns when the other process ended, cannot be reached, or refuses the watch.
-async fn hold_open(context: &LaneContext, client: &awc::Client, address: &Address) {
+async fn hold_open(context: &LaneContext, client: &peer_http::Client, address: &Address) {
     while falls_silent(context, client, address).await {
         log::debug!("the watch at {address} timed out; reopening it");
     }
 }
 
 /// Opens a watch. Returns true after `WATCH_TIMEOUT` of silence, and false if the watch ends or cannot be opened.
-async fn falls_silent(context: &LaneContext, client: &awc::Client, address: &Address) -> bool {
+async fn falls_silent(context: &LaneContext, client: &peer_http::Client, address: &Address) -> bool {
     match client.get(peer_http::url(address, "watch")).send().await {
         Ok(mut response) if response.status().is_success() => loop {
             match timeout(WATCH_TIMEOUT, response.next()).await {

@@ -157,10 +157,10 @@ struct RequestQueue {
 }
 
 struct Shared {
-    client: awc::Client,
+    client: peer_http::Client,
     /// A separate pool for status, view changes, events, backups and `verify`. Clients can trigger some of these
     /// queries without limit. They must not take connections from batches or from `leading`.
-    background_client: awc::Client,
+    background_client: peer_http::Client,
     refusals: Refusals,
     /// The highest cluster version that `ask_cluster_version` has learned. It begins at `FIRST`.
     cluster_version: Cell<u16>,

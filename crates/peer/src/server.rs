@@ -48,7 +48,6 @@ use actix_web::middleware::{Next, from_fn};
 use actix_web::{FromRequest, HttpRequest, HttpResponse, ResponseError, web};
 use actix_ws::{Message as Frame, Session};
 use bytes::Bytes;
-use constant_time_eq::constant_time_eq;
 use data_encoding::HEXLOWER_PERMISSIVE;
 use futures_util::Stream;
 use futures_util::stream::unfold;
@@ -207,10 +206,12 @@ impl PeerApi {
         Ok(KEEPER.with(|keeper| keeper.get_or_init(start).clone()))
     }
 
+    fn spawn_socket(&self, request: &HttpRequest, task: impl Future<Output = ()> + 'static) {
+        actix_rt::spawn(self.key.clone().run_while_accepted(secret_in(request.headers()).to_vec(), task));
+    }
+
     fn refusal(&self, headers: &HeaderMap) -> Option<PeerRefused> {
-        let shown = headers.get(SECRET_HEADER).map_or(&b""[..], |value| value.as_bytes());
-        // The duration of the comparison must not reveal how close a guess was.
-        if !constant_time_eq(self.key.secret.as_bytes(), shown) {
+        if !self.key.accepts(secret_in(headers)) {
             return Some(PeerRefused::Secret);
         }
         let theirs = versions::header_text(headers, VERSION_HEADER).unwrap_or_default();
@@ -225,6 +226,10 @@ impl PeerApi {
         let cluster = self.node.get().map_or(0, Node::version);
         (theirs < cluster).then_some(PeerRefused::Older { cluster, theirs })
     }
+}
+
+fn secret_in(headers: &HeaderMap) -> &[u8] {
+    headers.get(SECRET_HEADER).map_or(b"", |value| value.as_bytes())
 }
 
 async fn authorised(
@@ -286,7 +291,7 @@ async fn envelopes(
 async fn stream(api: web::Data<PeerApi>, request: HttpRequest, body: web::Payload) -> actix_web::Result<HttpResponse> {
     api.node()?;
     let (response, session, frames) = Frames::accept(&request, body).await?;
-    actix_rt::spawn(take_frames(api, versions::spoken(request.headers()), session, frames));
+    api.spawn_socket(&request, take_frames(api.clone(), versions::spoken(request.headers()), session, frames));
     Ok(response)
 }
 
@@ -494,7 +499,7 @@ async fn copy(api: web::Data<PeerApi>, query: web::Query<Part>) -> Result<HttpRe
 async fn files(api: web::Data<PeerApi>, request: HttpRequest, body: web::Payload) -> actix_web::Result<HttpResponse> {
     let keeper = api.keeper()?;
     let (response, session, frames) = actix_ws::handle(&request, body)?;
-    actix_rt::spawn(crate::files::server::serve(keeper, session, frames));
+    api.spawn_socket(&request, crate::files::server::serve(keeper, session, frames));
     Ok(response)
 }
 

@@ -1,6 +1,9 @@
 //! The cluster's secret, with which peers authenticate. It is read from a file and never printed.
+//!
+//! While the secret is being replaced, the file has several, one on each line.
 
 use super::{SettingsError, text};
+use lockstep_net::Secrets;
 use std::fmt;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
@@ -13,7 +16,7 @@ pub const SECRET_BYTES_MAX: usize = 1_024;
 const OTHERS: u32 = 0o007;
 
 #[derive(Clone, PartialEq, Eq)]
-pub struct Secret(String);
+pub struct Secret(Vec<String>);
 
 impl Secret {
     /// Reads the file, without the white space around the secret.
@@ -25,10 +28,13 @@ impl Secret {
         if let Some(error) = file.broken {
             return Err(error);
         }
-        let secret = file.text.trim();
-        let fits = (SECRET_BYTES_MIN..=SECRET_BYTES_MAX).contains(&secret.len());
-        if fits && secret.bytes().all(|b| b.is_ascii_graphic()) {
-            return Ok(Self(secret.to_owned()));
+        let lines = Vec::from_iter(file.text.trim().lines().map(str::to_owned));
+        let is_valid = |secret: &String| {
+            (SECRET_BYTES_MIN..=SECRET_BYTES_MAX).contains(&secret.len())
+                && secret.bytes().all(|b| b.is_ascii_graphic())
+        };
+        if !lines.is_empty() && lines.iter().all(is_valid) {
+            return Ok(Self(lines));
         }
         let reason = format!(
             "this is not a valid secret for `cluster.secret_file`. \
@@ -37,8 +43,19 @@ impl Secret {
         Err(SettingsError::File { path: path.display().to_string(), reason })
     }
 
+    /// Like `read`, for a process that must notice when the file changes.
+    pub fn follow(path: &Path) -> Result<Secrets, String> {
+        Secrets::follow(path, |path| Self::read(path).map(Self::into_lines).map_err(|error| error.to_string()))
+    }
+
+    /// The current secret.
     pub fn as_str(&self) -> &str {
-        &self.0
+        &self.0[0]
+    }
+
+    /// All accepted secrets, beginning with the current one.
+    pub fn into_lines(self) -> Vec<String> {
+        self.0
     }
 }
 

@@ -1,6 +1,6 @@
 //! Values derived from the settings: limits of the protocol, voters, addresses and the secret.
 
-use super::{ClusterSettings, GatewaySettings, Secret, Settings, SettingsError};
+use super::{ClusterSettings, GatewaySettings, Secret, Settings};
 use lockstep_net::tls::TlsFiles;
 use lockstep_protocol::ids::{Address, NodeId, Voter, WitnessName};
 use lockstep_protocol::machine::{Limits, Timing};
@@ -110,9 +110,9 @@ impl Settings {
         self.metrics.listen.parse().ok() // After validation, only an empty text fails to parse.
     }
 
-    /// Reads the cluster's secret from its file.
-    pub fn secret(&self) -> Result<Secret, SettingsError> {
-        Secret::read(&self.cluster.secret_file)
+    /// Reads the cluster's secret from its file, and again when the file changes.
+    pub fn secrets(&self) -> Result<lockstep_net::Secrets, String> {
+        Secret::follow(&self.cluster.secret_file)
     }
 }
 

@@ -13,7 +13,9 @@ use rcgen::{
     KeyPair, KeyUsagePurpose, NameConstraints,
 };
 use serde::{Deserialize, Serialize};
+use std::fmt::Display;
 use std::net::IpAddr;
+use x509_parser::pem::parse_x509_pem;
 
 /// A permitted name that no real host has (RFC 2606). Without any permitted name, all names would be allowed.
 const NO_HOST: &str = "invalid";
@@ -50,28 +52,57 @@ impl Authority {
 
     /// A certificate for the process `name` on a host, and its key.
     pub fn issue(&self, name: &str, host: &str) -> Result<(String, String), SetupError> {
-        issue(&self.issuer, name, host)
+        let key = generate_key()?;
+        Ok((sign(&self.issuer, name, host, &key)?, key.serialize_pem()))
     }
 }
 
 /// An authority as its files have it, in PEM.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Signer {
     pub certificate: String,
     pub key: String,
 }
 
 impl Signer {
+    /// Finds the certificate of a key. A folder has several while its authority is being replaced.
+    pub fn among(certificates: &[String], key: String) -> Result<Self, SetupError> {
+        let pair = KeyPair::from_pem(&key).map_err(damaged)?;
+        let has_key = |certificate: &&String| {
+            parse_x509_pem(certificate.as_bytes()).is_ok_and(|(_, pem)| {
+                pem.parse_x509()
+                    .is_ok_and(|parsed| *parsed.public_key().subject_public_key.data == *pair.public_key_raw())
+            })
+        };
+        let certificate =
+            certificates.iter().find(has_key).ok_or_else(|| damaged("no certificate belongs to the key"))?;
+        Ok(Self { certificate: certificate.clone(), key })
+    }
+
     /// A certificate for the server on a host, and its key.
     pub fn issue(&self, host: &str) -> Result<(String, String), SetupError> {
+        let key = generate_key()?.serialize_pem();
+        Ok((self.certify(host, &key)?, key))
+    }
+
+    /// A certificate for the server on a host, which has this key.
+    pub fn certify(&self, host: &str, key: &str) -> Result<String, SetupError> {
         let issuer = KeyPair::from_pem(&self.key).and_then(|key| Issuer::from_ca_cert_pem(&self.certificate, key));
-        let damaged =
-            |error| SetupError(format!("the authority's files are damaged: {error}. Copy them from another machine"));
-        issue(&issuer.map_err(damaged)?, "server", host)
+        let key =
+            KeyPair::from_pem(key).map_err(|error| SetupError(format!("the machine's key is damaged: {error}")))?;
+        sign(&issuer.map_err(damaged)?, "server", host, &key)
     }
 }
 
-fn issue(issuer: &Issuer<'_, KeyPair>, name: &str, host: &str) -> Result<(String, String), SetupError> {
+fn damaged(cause: impl Display) -> SetupError {
+    SetupError(format!("the authority's files are damaged: {cause}. Copy them from another machine"))
+}
+
+fn generate_key() -> Result<KeyPair, SetupError> {
+    KeyPair::generate().map_err(|error| SetupError(format!("cannot create a key: {error}")))
+}
+
+fn sign(issuer: &Issuer<'_, KeyPair>, name: &str, host: &str, key: &KeyPair) -> Result<String, SetupError> {
     let wrong = |error: rcgen::Error| SetupError::new(format!("cannot create a certificate for {host}: {error}"));
     let mut parameters = CertificateParams::new(vec![host.to_owned()]).map_err(wrong)?;
     // OpenSSL would check an IP address here against the constraints for host names.
@@ -80,9 +111,7 @@ fn issue(issuer: &Issuer<'_, KeyPair>, name: &str, host: &str) -> Result<(String
     parameters.use_authority_key_identifier_extension = true;
     parameters.key_usages = vec![KeyUsagePurpose::DigitalSignature];
     parameters.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
-    let key = KeyPair::generate().map_err(wrong)?;
-    let certificate = parameters.signed_by(&key, issuer).map_err(wrong)?;
-    Ok((certificate.pem(), key.serialize_pem()))
+    Ok(parameters.signed_by(key, issuer).map_err(wrong)?.pem())
 }
 
 /// Constraints hold only for the kinds of names that they mention. So both host names and IP addresses must appear.

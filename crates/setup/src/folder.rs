@@ -1,7 +1,6 @@
 //! The folder with all files of a server: settings, secret, certificates and data. Only its owner can read it.
 
 use crate::SetupError;
-use crate::authority::Signer;
 use crate::known_nodes::KnownNodes;
 use lockstep_actors::storage::guard::RESERVE;
 use lockstep_gateway::upkeep::contacts::Contacts;
@@ -137,10 +136,6 @@ impl Folder {
     /// The path of a file, for a setting.
     pub(crate) fn path(&self, name: &str) -> String {
         self.0.join(name).display().to_string()
-    }
-
-    pub(crate) fn signer(&self) -> Result<Signer, SetupError> {
-        Ok(Signer { certificate: read(&self.0.join(AUTHORITY))?, key: read(&self.0.join(AUTHORITY_KEY))? })
     }
 
     pub(crate) fn require_empty(&self) -> Result<(), SetupError> {

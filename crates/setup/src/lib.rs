@@ -1,7 +1,7 @@
 //! The folder of a whole server, as `lockstep serve` and `lockstep join` make it, and the way to add a machine.
 //!
-//! Reading order: [`folder`], [`authority`], [`flags`], [`plan`] (from flags to files), [`join`], [`known_nodes`], and
-//! [`nightly`].
+//! Reading order: [`folder`], [`authority`], [`flags`], [`plan`] (from flags to files), [`join`], [`rotation`],
+//! [`known_nodes`], and [`nightly`].
 //!
 //! Not here: the running process, and the calls to systemd (`src/cli/server/serve`).
 
@@ -11,12 +11,14 @@ mod copies;
 pub mod flags;
 pub mod folder;
 pub mod join;
+mod keys;
 pub mod known_nodes;
 mod network;
 pub mod nightly;
 pub mod plan;
 pub mod portable;
 pub mod proxy;
+pub mod rotation;
 pub mod service;
 
 /// A sentence for the operator, with the next step.

@@ -2,12 +2,13 @@
 //!
 //! Each flag becomes a setting, so a later start needs no flags. Settings that no flag concerns stay as they are.
 
-use crate::authority::{Authority, Signer};
+use crate::authority::Signer;
 use crate::flags::{Machine, Part, Serve};
 use crate::folder::{self, AUTHORITY, AUTHORITY_KEY, Folder};
+use crate::keys::{CERTIFICATE, KEY, Keys, SECRET};
 use crate::network::{self, LOOPBACK, METRICS_OFFSET, WITNESS_OFFSET, address, host_of};
 use crate::portable::Portable;
-use crate::{SetupError, certificate, copies, generate_secret, join};
+use crate::{SetupError, certificate, copies, join};
 use lockstep_net::tls::{TlsFiles, certificates};
 use lockstep_settings::{Changes, Settings, certifiable_host};
 use std::net::{IpAddr, SocketAddr};
@@ -76,9 +77,7 @@ impl Plan {
 
     fn first(folder: Folder) -> Result<Self, SetupError> {
         folder.require_empty()?;
-        let Authority { certificate, key, .. } = Authority::new(&[])?;
-        let secret = generate_secret()?;
-        Ok(Self::fresh(folder, Signer { certificate, key }, &secret, (1, None)))
+        Ok(Self::fresh(folder, &Keys::generate()?, (1, None)))
     }
 
     /// Takes the settings of another machine, with copies of their files.
@@ -96,7 +95,7 @@ impl Plan {
 
     fn existing(folder: Folder) -> Result<Self, SetupError> {
         let secret = Settings::load_any(&folder.settings())?.0.cluster.secret_file;
-        if secret.canonicalize().ok() != folder.0.join("secret").canonicalize().ok() {
+        if secret.canonicalize().ok() != folder.0.join(SECRET).canonicalize().ok() {
             let (file, secret) = (folder.settings(), secret.display());
             return Err(SetupError(format!(
                 "{} names {secret}, which is in another folder. After a move, correct all its paths",
@@ -104,7 +103,7 @@ impl Plan {
             )));
         }
         Ok(Self {
-            signer: folder.signer()?,
+            signer: folder.keys()?.signer,
             folder,
             changes: Changes::default(),
             losses: Vec::new(),
@@ -112,12 +111,12 @@ impl Plan {
         })
     }
 
-    pub(crate) fn fresh(folder: Folder, signer: Signer, secret: &str, (number, only): (u32, Option<Part>)) -> Self {
-        let files = vec![(AUTHORITY_KEY.to_owned(), signer.key.clone())];
-        let authority = signer.certificate.clone();
+    pub(crate) fn fresh(folder: Folder, keys: &Keys, (number, only): (u32, Option<Part>)) -> Self {
+        let files = vec![(AUTHORITY_KEY.to_owned(), keys.signer.key.clone())];
+        let signer = keys.signer.clone();
         let mut plan = Self { folder, changes: Changes::default(), losses: Vec::new(), files, signer };
-        plan.add_file("cluster.secret_file", "secret", format!("{secret}\n"));
-        plan.add_file("cluster.tls_authority", AUTHORITY, authority);
+        plan.add_file("cluster.secret_file", SECRET, keys.secrets_text());
+        plan.add_file("cluster.tls_authority", AUTHORITY, keys.authorities_text());
         plan.changes.set("cluster.tls_required", true);
         if only != Some(Part::Gateway) {
             plan.changes.set("node.id", number);
@@ -212,8 +211,8 @@ impl Plan {
         let files = old.cluster_tls().map(|files| TlsFiles { host: Some(host.to_owned()), ..files });
         if files.is_none_or(|files| files.check().is_err() || files.server().is_err()) {
             let (certificate, key) = self.signer.issue(host)?;
-            self.add_file("cluster.tls_certificate", "certificate.pem", certificate);
-            self.add_file("cluster.tls_key", "key.pem", key);
+            self.add_file("cluster.tls_certificate", CERTIFICATE, certificate);
+            self.add_file("cluster.tls_key", KEY, key);
         }
         Ok(())
     }

@@ -25,7 +25,9 @@ use lockstep_protocol::ids::{Address, NodeId, Peer, ViewNumber, Voter, WitnessNa
 use lockstep_protocol::operation::Answer;
 use lockstep_protocol::operator::{OperatorAnswer, OperatorRefusal, OperatorRequest};
 use lockstep_protocol::version::NEWEST;
-use lockstep_protocol::view::View;
+use lockstep_protocol::view::{View, machine_of};
+use std::collections::BTreeSet;
+use std::path::Path;
 use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -45,7 +47,7 @@ pub struct Remove {
     /// A data node's id, such as 3 or node-3, or a gateway's name. For a gateway named like a node: gateway:node-3
     #[arg(value_parser = voter, required_unless_present = "machine")]
     node: Option<Voter>,
-    /// Instead, remove all that runs on this machine: its address or its name, as the page shows them
+    /// Instead, remove all that runs on this machine, and replace the cluster's secret. Give its address or its name, as the page shows them
     #[arg(long, value_name = "MACHINE", conflicts_with = "node")]
     machine: Option<String>,
     #[command(flatten)]
@@ -84,13 +86,10 @@ pub fn remove(arguments: &Remove) -> Result<ExitCode, CommandError> {
         };
         arguments.confirmation.require(&removal_effects(&operator.report_with_primary().await?, &voters)).await?;
 
-        for voter in &voters {
-            say(operator.remove(voter.clone()).await?);
-        }
         if arguments.machine.is_some() {
-            operator.forget_unlisted_gateways(&voters).await;
-            complain("lockstep: its disk still has the data and the cluster's secrets. Erase it before you pass it on");
-            say("The machine can join again with an empty folder, and a code of `lockstep join-code`.");
+            operator.remove_machine(&voters, &arguments.target.config.find()?).await?;
+        } else {
+            operator.remove_all(&voters).await?;
         }
         // A machine's gateway leaves last. Until then, the check would ask for the A record that was just deleted.
         if arguments.machine.is_some() || voters.iter().any(|voter| voter.node().is_none()) {
@@ -109,7 +108,8 @@ pub fn drain(arguments: &Drain) -> Result<ExitCode, CommandError> {
 
 /// Finishes an upgrade: raises the cluster version.
 pub fn upgrade(arguments: &Upgrade) -> Result<ExitCode, CommandError> {
-    let said = block_on(async { Operator::of(&arguments.target)?.upgrade(&arguments.confirmation).await })?;
+    let config = arguments.target.config.find()?;
+    let said = block_on(async { Operator::of(&arguments.target)?.upgrade(&arguments.confirmation, &config).await })?;
     say(said);
     Ok(ExitCode::SUCCESS)
 }
@@ -123,6 +123,15 @@ fn removal_effects(report: &ClusterReport, voters: &[Voter]) -> Vec<String> {
         format!("{voter} at {address} {state}. After its removal, it can never return with its data")
     };
     leaving.map(|member| effect(&member.peer)).collect()
+}
+
+/// The processes of a machine that was removed before, so that the command can be repeated until its secret is replaced.
+fn removed_from(report: &ClusterReport, host: &str) -> Option<Vec<Voter>> {
+    let members = report.members()?;
+    let on_host = members.iter().filter(|member| machine_of(&member.peer.address).eq_ignore_ascii_case(host));
+    let mut voters = BTreeSet::from_iter(on_host.map(|member| member.peer.voter.clone()));
+    voters.retain(|voter| members.has_left(voter));
+    (!voters.is_empty()).then(|| voters.into_iter().collect())
 }
 
 /// A number is a data node's id, with or without `node-`. Other text names a gateway, with or without `gateway:`.
@@ -155,6 +164,9 @@ impl Operator {
         let is_meant =
             |machine: &&Machine<'_>| [&machine.host, &machine.name].iter().any(|name| name.eq_ignore_ascii_case(typed));
         let Some(machine) = all.iter().find(is_meant) else {
+            if let Some(removed) = removed_from(&report, typed) {
+                return Ok(removed);
+            }
             let known = Vec::from_iter(all.iter().map(Machine::title)).join(", ");
             return Err(CommandError::new(safe(&format!("the cluster has no machine {typed}. It has {known}"))));
         };
@@ -176,6 +188,29 @@ impl Operator {
         }
         let gateways = machine.gateways.iter().map(|name| Voter::Witness(WitnessName::new(name)));
         Ok(machine.nodes.iter().copied().map(Voter::Replica).chain(gateways).collect())
+    }
+
+    async fn remove_all(&self, voters: &[Voter]) -> Result<(), CommandError> {
+        for voter in voters {
+            say(self.remove(voter.clone()).await?);
+        }
+        Ok(())
+    }
+
+    /// A gateway without a vote goes last, because the cluster can forget it only once it is locked out, or stopped.
+    async fn remove_machine(&self, voters: &[Voter], config: &Path) -> Result<(), CommandError> {
+        let report = self.report_with_primary().await?;
+        let is_member = |voter: &Voter| report.members().is_some_and(|members| members.knows(voter));
+        let (members, others): (Vec<_>, Vec<_>) = voters.iter().cloned().partition(is_member);
+
+        self.remove_all(&members).await?;
+        super::rotation::lock_out(self, voters, config).await?;
+        self.remove_all(&others).await?;
+        self.forget_unlisted_gateways(voters).await;
+
+        complain("lockstep: its disk still has a copy of the data. Erase it before you pass it on");
+        say("The machine can join again with an empty folder, and a code of `lockstep join-code`.");
+        Ok(())
     }
 
     /// After a restart, as in a recovery, the data nodes do not list a silent gateway without a vote. The vault may.
@@ -255,7 +290,7 @@ impl Operator {
         Ok(format!("{voter} is removed for good, and out of view {}: {}{rest}", view.number, copies(&view)))
     }
 
-    async fn upgrade(&self, confirmation: &Confirmation) -> Result<String, CommandError> {
+    async fn upgrade(&self, confirmation: &Confirmation, config: &Path) -> Result<String, CommandError> {
         let report = self.report_with_primary().await?;
         if let Some(old) = report.primary().filter(|primary| primary.speaks < NEWEST) {
             let voter = &old.me.voter;
@@ -271,6 +306,7 @@ impl Operator {
         }
 
         require_success(self.call(ClientRequest::Operator(OperatorRequest::Upgrade)).await?)?;
+        super::compat::lock_out_removed_machines(self, &report, config).await?;
         Ok(format!(
             "the cluster has version {NEWEST}: the upgrade is finished, and older programs are refused from now on"
         ))

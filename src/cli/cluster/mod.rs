@@ -1,6 +1,7 @@
 //! Commands that start, watch and change a cluster.
 
 pub mod abort;
+mod compat;
 pub mod exposure;
 pub mod health;
 pub mod init;
@@ -11,6 +12,7 @@ pub mod process;
 pub mod recover;
 pub mod renew;
 pub mod retry;
+mod rotation;
 pub mod second_cluster;
 pub mod set;
 pub mod shutdown;

@@ -79,7 +79,7 @@ impl Operator {
             gateway,
             port: RequestClient::new(&key, "operator", None),
             own_file_limits: crate::gateway::file_limits(&settings),
-            mail_keys: MailKeys::new(settings.secret()?.as_str()),
+            mail_keys: MailKeys::new(key.secrets.clone()),
             patience,
             team_name: crate::gateway::team_name(&settings),
             policy: policy.in_rehearsal(settings.outgoing.rehearsal).into(),

@@ -2,6 +2,7 @@
 
 mod known_nodes;
 mod machines;
+mod removals;
 mod renewals;
 mod restarts;
 

@@ -102,6 +102,8 @@ fn a_secret_is_long_enough_and_never_shown() {
     for (bytes, fits) in [
         (b"0123456789abcdef\n".to_vec(), true),
         (utf16("\u{feff}0123456789abcdef\r\n", u16::to_le_bytes), true),
+        (b"0123456789abcdef\nfedcba9876543210\n".to_vec(), true),
+        (b"0123456789abcdef\n\nfedcba9876543210".to_vec(), false),
         (b"short".to_vec(), false),
         (b"0123456789 abcdef".to_vec(), false),
         (latin("0123456789abcdefü"), false),

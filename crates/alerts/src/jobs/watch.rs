@@ -46,6 +46,7 @@ fn rings(kind: Kind) -> bool {
         | Kind::Job
         | Kind::Upgrade
         | Kind::LostWrites
+        | Kind::Rotation
         | Kind::Settings => false,
         // An unanswered alert would open the next one.
         Kind::Unanswered | Kind::OnCall => false,

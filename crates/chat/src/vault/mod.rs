@@ -50,6 +50,8 @@ pub enum VaultName {
     SealKey,
     /// The devices that were warned of the end of their session.
     WarnedDevices,
+    /// The progress of the replacement of the cluster's secret and certificate authority.
+    Rotation,
 }
 
 impl VaultName {
@@ -57,12 +59,19 @@ impl VaultName {
     pub(crate) fn is_access(self) -> bool {
         match self {
             Self::Certificate | Self::JoinCodes | Self::Settings | Self::Directory | Self::SealKey => true,
+            // It is about the machines of the former cluster.
+            Self::Rotation => false,
             // These describe the backup's own files.
             Self::Bucket | Self::FileKey | Self::BucketCheck => false,
             Self::Chores | Self::Backups | Self::Bulletins | Self::Setbacks | Self::Risks | Self::WarnedDevices => {
                 false
             }
         }
+    }
+
+    /// The first cluster version with this record, or 0 if every served version has it.
+    fn since(self) -> u16 {
+        if self == Self::Rotation { 14 } else { 0 }
     }
 
     /// The key in the store, whose value is a `VaultRecord`.
@@ -93,6 +102,10 @@ impl Operation for WriteVault {
     const FULL_DISK: FullDisk<Self> = FullDisk::Never;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
+
+    fn content_since(&self) -> u16 {
+        self.name.since()
+    }
 
     fn text_bytes(&self) -> usize {
         self.content.0.len()
@@ -129,6 +142,10 @@ impl Read for ReadVault {
     type Output = Option<VaultRecord>;
 
     const COST: Cost = Cost::Record;
+
+    fn content_since(&self) -> u16 {
+        self.name.since()
+    }
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         Some(Right::Operator)

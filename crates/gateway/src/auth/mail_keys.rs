@@ -6,6 +6,7 @@ use blake3::{Hash, derive_key, keyed_hash};
 use data_encoding::BASE64URL_NOPAD as BASE64;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{EmailAddress, LinkKind, Nonce, UserName};
+use lockstep_net::Secrets;
 use lockstep_parse::instants::DAY_US;
 use lockstep_protocol::ids::Timestamp;
 use serde::Serialize;
@@ -18,15 +19,20 @@ pub fn nonce() -> Result<Nonce, ApiError> {
     Ok(Nonce { random: secrets::random()?, at: now() })
 }
 
-pub struct MailKeys([u8; 32]);
+fn signature(secret: &str, purpose: &str, content: &[u8]) -> Hash {
+    let key = derive_key("lockstep 2026-12 links in mails", secret.as_bytes());
+    keyed_hash(&key, &[purpose.as_bytes(), b"\0", content].concat())
+}
+
+pub struct MailKeys(Secrets);
 
 impl MailKeys {
-    pub fn new(cluster_secret: &str) -> Self {
-        Self(derive_key("lockstep 2026-12 links in mails", cluster_secret.as_bytes()))
+    pub fn new(secrets: impl Into<Secrets>) -> Self {
+        Self(secrets.into())
     }
 
     fn signature(&self, purpose: &str, content: &[u8]) -> Hash {
-        keyed_hash(&self.0, &[purpose.as_bytes(), b"\0", content].concat())
+        signature(&self.0.current(), purpose, content)
     }
 
     /// The secret of a password link.
@@ -62,8 +68,9 @@ impl MailKeys {
 
     pub fn open<T: DeserializeOwned>(&self, purpose: &str, code: &str) -> Option<T> {
         let bytes = BASE64.decode(code.trim().as_bytes()).ok()?;
-        let (signature, content) = bytes.split_first_chunk()?;
-        (self.signature(purpose, content) == *signature).then(|| postcard::from_bytes(content).ok())?
+        let (shown, content) = bytes.split_first_chunk()?;
+        let is_signed = self.0.accepted().iter().any(|secret| signature(secret, purpose, content) == *shown);
+        is_signed.then(|| postcard::from_bytes(content).ok())?
     }
 
     pub fn confirmation_code(&self, user: &UserName, address: &EmailAddress, at: Timestamp) -> String {

@@ -7,6 +7,7 @@
 use blake3::{Hash, OUT_LEN, derive_key, keyed_hash};
 use data_encoding::HEXLOWER_PERMISSIVE as HEX;
 use lockstep_chat::Caller;
+use lockstep_net::Secrets;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::walls::lock;
 use serde::de::DeserializeOwned;
@@ -30,19 +31,23 @@ type Taken = (Timestamp, [u8; OUT_LEN]);
 /// The tickets of one gateway. Clones share the state.
 #[derive(Clone)]
 pub struct Tickets {
-    key: [u8; 32],
+    secrets: Secrets,
     taken: Arc<Mutex<BTreeSet<Taken>>>,
 }
 
+fn sign(secret: &str, ticket: &[u8]) -> Hash {
+    keyed_hash(&derive_key("lockstep 2026-12 tickets of web sockets", secret.as_bytes()), ticket)
+}
+
 impl Tickets {
-    pub fn new(secret: &str) -> Self {
-        Self { key: derive_key("lockstep 2026-12 tickets of web sockets", secret.as_bytes()), taken: Arc::default() }
+    pub fn new(secrets: impl Into<Secrets>) -> Self {
+        Self { secrets: secrets.into(), taken: Arc::default() }
     }
 
     /// None if the caller cannot be serialized.
     pub fn issue(&self, caller: Caller, kind: impl Serialize, now: Timestamp) -> Option<String> {
         let ticket = postcard::to_vec(&Ticket { caller, kind, ends_at: Timestamp(now.0 + LIFE_US) }).ok()?;
-        Some(HEX.encode(&[&ticket[..], keyed_hash(&self.key, &ticket).as_bytes()].concat()))
+        Some(HEX.encode(&[&ticket[..], sign(&self.secrets.current(), &ticket).as_bytes()].concat()))
     }
 
     /// Redeems a ticket. None if it is invalid, expired or used.
@@ -50,7 +55,7 @@ impl Tickets {
         let bytes = HEX.decode(ticket.as_bytes()).ok()?;
         let (ticket, signature) = bytes.split_at_checked(bytes.len().checked_sub(OUT_LEN)?)?;
         let signature = Hash::from_slice(signature).ok()?;
-        if keyed_hash(&self.key, ticket) != signature {
+        if self.secrets.accepted().iter().all(|secret| sign(secret, ticket) != signature) {
             return None;
         }
         let Ticket { caller, kind, ends_at } = postcard::from_bytes(ticket).ok()?;

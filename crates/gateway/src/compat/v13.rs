@@ -3,6 +3,7 @@
 use super::EmptyBefore;
 use crate::error::ServiceError;
 use crate::service::ClientService;
+use crate::upkeep::rotation::Rotation;
 use lockstep_chat::{
     By, ChangePeople, Listing, PersonChange, ReadAccessDigest, ReadLacksAccounts, ReadListings, ReadNamesakes,
     ReadSuspensions, ReadWithheld, SuspendedAccount, SuspensionReason, Suspensions, UnblockUser, UserName,
@@ -84,5 +85,13 @@ impl ClientService {
             self.write_as_operator(ChangePeople { source: listing.source, changes }).await?;
         }
         Ok(())
+    }
+
+    /// `None` in version 13, whose programs cannot replace the cluster's secret.
+    pub async fn read_rotation(&self) -> Result<Option<Rotation>, ServiceError> {
+        match self.read_vault().await {
+            Err(ServiceError::Operation(OperationError::UpgradeUnfinished)) => Ok(None),
+            result => result.map(Some),
+        }
     }
 }

@@ -47,7 +47,7 @@ pub struct Outgoing {
 impl Outgoing {
     pub(crate) fn new(
         OutgoingOptions { policy, mailer, mail_timing, previews_any_host, turn }: OutgoingOptions,
-        secret: &str,
+        secrets: lockstep_net::Secrets,
     ) -> Self {
         let has_own_mailer = mailer.is_some();
         let mailer = if policy.is_rehearsal() { None } else { mailer.map(Arc::new) };
@@ -58,7 +58,7 @@ impl Outgoing {
             mail_timing,
             previews_any_host,
             turn,
-            mail_keys: MailKeys::new(secret),
+            mail_keys: MailKeys::new(secrets),
             languages: Languages::default(),
             counts: Arc::default(),
             push_key: OnceCell::new(),

@@ -122,6 +122,12 @@ pub fn live_processes(report: &ClusterReport) -> BTreeSet<String> {
     live_gateways(report).into_iter().chain(report.reports().map(|report| report.me.voter.process_name())).collect()
 }
 
+/// The names of all processes that the cluster expects. `None` unless a primary has answered with all that it knows.
+pub fn listed_processes(report: &ClusterReport) -> Option<Vec<String>> {
+    report.primary()?.upkeep.as_ref()?;
+    Some(all(report, &BTreeMap::new()).iter().flat_map(Machine::processes).collect())
+}
+
 /// The median of the machines' wall clocks.
 pub fn team_clock(report: &ClusterReport) -> Option<Timestamp> {
     let machines = all(report, &BTreeMap::new());

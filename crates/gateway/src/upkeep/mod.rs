@@ -1,6 +1,6 @@
 //! The things that an operator looks after. `docs/internals/problems.md` has the design.
 //!
-//! Reading order: the records in the vault ([`settings`], [`backups`], [`chores`], [`directory`], [`bulletins`]), then [`machines`],
+//! Reading order: the records in the vault ([`settings`], [`backups`], [`chores`], [`directory`], [`rotation`], [`bulletins`]), then [`machines`],
 //! [`flushes`] and [`dns`], and last [`problems`] and [`risks`], which judge them all.
 //!
 //! Not here: the tasks that keep them current (`lockstep_jobs`).
@@ -17,6 +17,7 @@ pub mod jobs;
 pub mod machines;
 pub mod problems;
 pub mod risks;
+pub mod rotation;
 pub mod settings;
 
 use crate::error::ServiceError;
@@ -34,6 +35,7 @@ use lockstep_chat::{AlertList, Job, JobName, ReadAlerts, ReadJobs, ReadOnCallTea
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::walls::lock;
 use problems::Kind;
+use rotation::Rotation;
 use settings::TeamSettings;
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicU32};
@@ -54,6 +56,7 @@ pub struct Stored {
     pub bucket: BucketChoice,
     pub directory: Directory,
     pub setbacks: Setbacks,
+    pub rotation: Rotation,
     pub on_call: Vec<TeamView>,
     /// The number of alerts that still fire after the end of their policy.
     pub unanswered: u32,
@@ -67,7 +70,7 @@ async fn read_on_call(service: &ClientService) -> Result<(Vec<TeamView>, u32), S
 
 impl Stored {
     pub async fn read(service: &ClientService) -> Result<Self, ServiceError> {
-        let (jobs, chores, settings, backups, bulletins, bucket, directory, setbacks) = tokio::try_join!(
+        let (jobs, chores, settings, backups, bulletins, bucket, directory, setbacks, rotation) = tokio::try_join!(
             service.read_as_operator(ReadJobs),
             service.read_vault(),
             service.read_vault(),
@@ -76,6 +79,7 @@ impl Stored {
             service.read_vault(),
             service.read_vault(),
             service.read_vault(),
+            service.read_rotation(),
         )?;
         let has_on_call = jobs.contains_key(&JobName::Rings);
         let (on_call, unanswered) = if has_on_call { read_on_call(service).await? } else { (Vec::new(), 0) };
@@ -92,6 +96,7 @@ impl Stored {
             bucket,
             directory,
             setbacks,
+            rotation: rotation.unwrap_or_default(),
             on_call,
             unanswered,
         })

@@ -38,27 +38,31 @@ struct Asked {
 struct Link {
     requests: mpsc::UnboundedSender<Asked>,
     pieces: std::sync::Arc<Semaphore>,
+    /// The cluster's secret when the pipe was opened.
+    secret: std::sync::Arc<str>,
 }
 
 /// For use on one thread. Clones share the pipes.
 #[derive(Clone)]
 pub struct FileClient {
-    http: awc::Client,
+    http: crate::http::Client,
     links: Rc<RefCell<HashMap<Address, Link>>>,
 }
 
 impl FileClient {
-    pub fn new(http: awc::Client) -> Self {
+    pub fn new(http: crate::http::Client) -> Self {
         Self { http, links: Rc::default() }
     }
 
     fn link(&self, to: &Address) -> Link {
         let mut links = self.links.borrow_mut();
-        links.retain(|_, link| !link.requests.is_closed());
+        // A pipe of an earlier secret finishes its open requests, and ends before the other side retires that secret.
+        let secret = self.http.secret();
+        links.retain(|_, link| !link.requests.is_closed() && link.secret == secret);
         let open = || {
             let (requests, waiting) = mpsc::unbounded_channel();
             actix_rt::spawn(run(self.http.clone(), url(to, "files"), waiting));
-            Link { requests, pieces: Semaphore::new(PIECES_MAX).into() }
+            Link { requests, pieces: Semaphore::new(PIECES_MAX).into(), secret }
         };
         links.entry(to.clone()).or_insert_with(open).clone()
     }
@@ -70,7 +74,7 @@ impl FileClient {
 
     /// Waits as long as the pipe lives. A piece in the answer matches its hash.
     pub async fn ask(&self, to: &Address, request: FileRequest) -> Result<FileAnswer, Unanswered> {
-        let Link { requests, pieces } = self.link(to);
+        let Link { requests, pieces, .. } = self.link(to);
         let wanted = if let FileRequest::Get(piece) = request { Some(piece) } else { None };
         let permit = match request {
             FileRequest::Put { .. } | FileRequest::Get(_) => pieces.acquire_owned().await.ok(),
@@ -95,7 +99,7 @@ struct Connection {
 }
 
 /// When this ends, all open and waiting requests fail.
-async fn run(http: awc::Client, url: String, mut waiting: mpsc::UnboundedReceiver<Asked>) -> Option<()> {
+async fn run(http: crate::http::Client, url: String, mut waiting: mpsc::UnboundedReceiver<Asked>) -> Option<()> {
     let (_, stream) = timeout(OPEN_TIMEOUT, http.ws(url).connect()).await.ok()?.ok()?;
     let mut connection =
         Connection { stream, pipe: Pipe::default(), open: HashMap::new(), last_number: 0, silent_beats: 0 };

@@ -43,8 +43,8 @@ pub async fn join(flags: &Join) -> Result<Plan, SetupError> {
     if grant.is_err() && is_new {
         let _ = std::fs::remove_dir(&folder.0); // An empty folder does no harm.
     }
-    let Grant { number, secret, signer, portable } = grant?;
-    let mut plan = Plan::fresh(folder, signer, &secret, (number, flags.only));
+    let Grant { number, keys, portable } = grant?;
+    let mut plan = Plan::fresh(folder, &keys, (number, flags.only));
     plan.adopt(portable)?;
     plan.place(&host, machine)?;
     plan.write()?;
@@ -60,7 +60,7 @@ async fn connect(Code { address, authority, .. }: &Code) -> Result<(ClientStream
     });
     connected.await.unwrap_or_else(|_| Err(ErrorKind::TimedOut.into())).map_err(|error: std::io::Error| {
         SetupError(if pinned::is_other_authority(&error) {
-            format!("the code is of another cluster than the server at {address}. Run `lockstep join-code` in the cluster that you mean")
+            format!("the code is of another cluster than the server at {address}, or from before the removal of a machine. Run `lockstep join-code` in the cluster that you mean")
         } else {
             format!("cannot reach the server at {address}: {error}. Check that it runs, and that the firewalls allow this port and the two before it")
         })

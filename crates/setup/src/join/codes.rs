@@ -36,7 +36,7 @@ pub(super) struct JoinCodes {
     cluster: String,
     /// The newest first.
     codes: Vec<Entry>,
-    last_number: u32,
+    pub last_number: u32,
 }
 
 impl Vaulted for JoinCodes {

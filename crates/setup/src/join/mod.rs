@@ -10,11 +10,11 @@ mod pinned;
 mod port;
 
 pub use client::join;
-pub use port::serve;
+pub use port::{JoinPort, serve};
 
 use crate::SetupError;
-use crate::authority::Signer;
-use crate::folder::{AUTHORITY, AUTHORITY_KEY, Folder};
+use crate::folder::{AUTHORITY_KEY, Folder};
+use crate::keys::Keys;
 use crate::network::{JOIN_OFFSET, address, host_of};
 use crate::portable::Portable;
 use code::{Code, Secret};
@@ -22,9 +22,12 @@ use codes::JoinCodes;
 use lockstep_actors::wall_clock::now_s;
 use lockstep_chat::Act;
 use lockstep_gateway::service::ClientService;
+use lockstep_protocol::ids::ClusterId;
 use lockstep_settings::Settings;
 use serde::{Deserialize, Serialize};
 use std::net::SocketAddr;
+use tokio_rustls::rustls::pki_types::CertificateDer;
+use tokio_rustls::rustls::pki_types::pem::PemObject;
 
 const PATH: &str = "/join/v1";
 const RELEASE: &str = env!("CARGO_PKG_VERSION");
@@ -41,9 +44,7 @@ struct Request {
 struct Grant {
     /// The id of the data node, and the end of the gateway's name.
     number: u32,
-    secret: String,
-    /// Every machine has the key, so that any of them can replace a lost one.
-    signer: Signer,
+    keys: Keys,
     #[serde(flatten)]
     portable: Portable,
 }
@@ -55,14 +56,15 @@ pub fn listen(settings: &Settings) -> SocketAddr {
 
 /// A code that leads to the server in `folder`.
 pub async fn make_code(folder: &Folder, settings: &Settings, service: &ClientService) -> Result<String, SetupError> {
-    let authority = lockstep_net::tls::certificates(&folder.0.join(AUTHORITY)).unwrap_or_default();
-    let authority = if folder.0.join(AUTHORITY_KEY).exists() { authority.first() } else { None };
-    let Some(authority) = authority else {
+    if !folder.0.join(AUTHORITY_KEY).exists() {
         let next = "Add a node to another cluster as docs/run/nodes.md says";
         return Err(SetupError(format!("{} is no folder of `lockstep serve`. {next}", folder.0.display())));
-    };
+    }
+    let authority = CertificateDer::from_pem_slice(folder.keys()?.signer.certificate.as_bytes());
+    let authority =
+        authority.map_err(|error| SetupError(format!("the authority's certificate is damaged: {error}")))?;
     let address = address(host_of(settings.node_address().as_str()), listen(settings).port());
-    let code = Code { secret: crate::random()?, authority: code::digest(authority), address };
+    let code = Code { secret: crate::random()?, authority: code::digest(&authority), address };
     let view = service
         .cluster()
         .await
@@ -75,7 +77,17 @@ pub async fn make_code(folder: &Folder, settings: &Settings, service: &ClientSer
 
 /// Ends all codes that are not used yet. Returns how many of them still worked.
 pub async fn end_codes(service: &ClientService) -> Result<usize, SetupError> {
-    let ended = service.change_vault(|codes: &mut JoinCodes| codes.end_all(now_s())).await?;
+    let ended = forget_codes(service).await?;
     service.record(Act::JoinCodesEnd).await?;
     Ok(ended)
+}
+
+pub(crate) async fn forget_codes(service: &ClientService) -> Result<usize, SetupError> {
+    Ok(service.change_vault(|codes: &mut JoinCodes| codes.end_all(now_s())).await?)
+}
+
+/// The number of the last machine that has joined this cluster, or 0. The first machine has the number 1.
+pub async fn last_number(service: &ClientService, cluster: ClusterId) -> Result<u32, SetupError> {
+    let codes: JoinCodes = service.read_vault().await?;
+    Ok(if codes.is_of(cluster) { codes.last_number } else { 0 })
 }

@@ -10,9 +10,10 @@ use lockstep_actors::gateway::GatewayHandle;
 use lockstep_actors::wall_clock::now_s;
 use lockstep_chat::{Act, Label};
 use lockstep_gateway::service::ClientService;
+use lockstep_gateway::upkeep::rotation::Rotation;
 use lockstep_net::Connections;
 use lockstep_net::acceptor::tls::{Plain, Tls};
-use lockstep_net::acceptor::{self, Port, PortLimits, Server};
+use lockstep_net::acceptor::{self, Port, PortLimits};
 use lockstep_net::tls::Certified;
 use lockstep_settings::Settings;
 use std::sync::Arc;
@@ -30,9 +31,21 @@ const LIMITS: PortLimits = PortLimits {
 
 struct Source {
     folder: Folder,
-    secret: String,
     service: ClientService,
     cluster: Arc<dyn GatewayHandle>,
+}
+
+/// The port is served until the process ends.
+pub struct JoinPort(Arc<Tls>);
+
+impl JoinPort {
+    /// Shows a certificate of the folder's present authority, which is the one that new codes pin.
+    pub(crate) fn renew(&self, folder: &Folder, settings: &Settings) -> Result<(), SetupError> {
+        let signer = folder.keys()?.signer;
+        let (own, key) = signer.issue(network::host_of(settings.node_address().as_str()))?;
+        self.0.supply(Certified::from_pem(&(own + &signer.certificate), &key).map_err(SetupError)?);
+        Ok(())
+    }
 }
 
 /// Needs an actix system.
@@ -41,28 +54,27 @@ pub fn serve(
     settings: &Settings,
     service: ClientService,
     cluster: Arc<dyn GatewayHandle>,
-) -> Result<Server, SetupError> {
-    let signer = folder.signer()?;
-    let tls = Arc::new(Tls::supplied(Plain::Never));
-    let (own, key) = signer.issue(network::host_of(settings.node_address().as_str()))?;
-    tls.supply(Certified::from_pem(&(own + &signer.certificate), &key).map_err(SetupError)?);
+) -> Result<JoinPort, SetupError> {
+    let join_port = JoinPort(Arc::new(Tls::supplied(Plain::Never)));
+    join_port.renew(&folder, settings)?;
     let listener = network::listen(super::listen(settings), "choose other ports with --peer-port")?;
     let port = Port {
         listener,
         limits: LIMITS,
         connections: Connections::default(),
-        tls: Some(tls),
+        tls: Some(join_port.0.clone()),
         web_port: None,
         is_closed: Arc::default(),
     };
-    let source = web::Data::new(Source { folder, secret: settings.secret()?.as_str().to_owned(), service, cluster });
+    let source = web::Data::new(Source { folder, service, cluster });
     let app = |config: &mut web::ServiceConfig| {
         config
             .app_data(source)
             .app_data(web::JsonConfig::default().limit(REQUEST_BYTES_MAX))
             .route(PATH, web::post().to(answer));
     };
-    acceptor::serve(port, || {}, app).map_err(|error| SetupError(format!("the join port: {error}")))
+    acceptor::serve(port, || {}, app).map_err(|error| SetupError(format!("the join port: {error}")))?;
+    Ok(join_port)
 }
 
 async fn answer(source: web::Data<Source>, request: web::Json<Request>) -> HttpResponse {
@@ -103,7 +115,6 @@ impl Source {
         }
         let id_max = members.iter().filter_map(|member| member.peer.voter.node()).max().map_or(1, |id| id.0);
         let mut portable = Portable::of(&self.folder.settings())?;
-        let signer = self.folder.signer()?;
         portable.settings.set("cluster.seeds", Vec::from_iter(members.data_addresses().map(|seed| seed.to_string())));
         let number =
             self.service.change_vault(|codes: &mut JoinCodes| codes.redeem(secret, address, now_s(), id_max)).await??;
@@ -111,6 +122,16 @@ impl Source {
         let address = Label::new(address).or_else(|_| Label::new("an invalid address"));
         let recorded = self.service.record(Act::JoinCodeUse { address: address.map_err(|_| unavailable())? });
         recorded.await.map_err(|_| unavailable())?;
-        Ok(Grant { number, secret: self.secret.clone(), signer, portable })
+        self.hold_rotation(number).await?;
+        Ok(Grant { number, keys: self.folder.keys()?, portable })
+    }
+
+    /// A running rotation must wait for the new machine, or it could retire the keys that this one is about to get.
+    async fn hold_rotation(&self, number: u32) -> Result<(), SetupError> {
+        if self.service.read_rotation().await?.is_some() {
+            let processes = [format!("node-{number}"), format!("gateway-{number}")];
+            self.service.change_vault(|rotation: &mut Rotation| rotation.check_in(&processes, None, now_s())).await?;
+        }
+        Ok(())
     }
 }

@@ -25,6 +25,7 @@ use lockstep_net::acceptor::Server;
 use lockstep_peer::certificates::Certificates;
 use lockstep_peer::quorum::log_missing_voters;
 use lockstep_setup::folder::Folder;
+use lockstep_setup::rotation::Rotator;
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
@@ -105,11 +106,17 @@ impl Parts {
             }
             self.open_ports(plan, settings)?;
         }
-        lockstep_setup::join::serve(folder.clone(), settings, operator.service(), Arc::new(operator.gateway.clone()))?;
+        let join_port = lockstep_setup::join::serve(
+            folder.clone(),
+            settings,
+            operator.service(),
+            Arc::new(operator.gateway.clone()),
+        )?;
         let replaced = tokio::select! {
             never = chores::back_up_nightly(folder, settings, &operator) => match never {},
             never = greet(welcome, &operator, settings) => match never {},
             never = certificate::share(folder, settings, &operator) => match never {},
+            never = Rotator { folder, settings, service: operator.service(), join_port }.run() => match never {},
             failure = wait_until_replaced(&operator, settings) => failure,
             () = self.stop_removed_parts() => return Ok(()),
         };

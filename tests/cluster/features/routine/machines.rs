@@ -40,10 +40,14 @@ impl Machines {
         self.site.wait_for_line(&name(machine), &["Lockstep serves"]);
     }
 
-    pub fn join(&mut self, machine: u8) {
+    pub fn join_code(&self) -> String {
         let printed = self.on(1, &["join-code"]);
         let code = printed.is(0, &[]).lines().find_map(|line| line.strip_prefix("  sudo lockstep service join "));
-        self.launch(machine, &["join", code.expect("a code")]);
+        code.expect("a code").to_owned()
+    }
+
+    pub fn join(&mut self, machine: u8) {
+        self.launch(machine, &["join", &self.join_code()]);
     }
 
     /// Starts a stopped machine, without a wait.

@@ -42,6 +42,7 @@ pub enum Kind {
     Unanswered,
     OnCall,
     LostWrites,
+    Rotation,
 }
 
 impl Kind {
@@ -67,6 +68,7 @@ impl Kind {
         "unanswered",
         "on_call",
         "lost_writes",
+        "rotation",
     ];
 
     /// Whether the problem with this id is of this kind.
@@ -80,7 +82,7 @@ impl Kind {
             Self::Unanswered | Self::LostWrites => 0,
             Self::Down | Self::Slow | Self::Disk | Self::Files | Self::Backup | Self::Certificate | Self::Bug => 20,
             Self::NoQuorum | Self::Bucket | Self::Mail => 50,
-            Self::Directory | Self::App | Self::Dns | Self::Job | Self::OnCall => 600,
+            Self::Directory | Self::App | Self::Dns | Self::Job | Self::OnCall | Self::Rotation => 600,
             Self::Upgrade | Self::NoBackup => 6 * 3_600,
             Self::Settings => return None,
         };
@@ -132,6 +134,7 @@ pub fn all(
     let mut all = of_machines::all(report, &machines);
     all.extend(disks(report, &machines, shortage == Some(Shortage::Disk)).map(|(_, problem)| problem));
     all.extend((shortage == Some(Shortage::Limit)).then(of_uploads::limit_reached));
+    all.extend(stored.into_iter().flat_map(|stored| of_machines::rotation(report, &machines, &stored.rotation, now)));
     all.extend(of_machines::certificates(report, stored.map(|stored| &stored.chores), now));
     all.extend(
         stored

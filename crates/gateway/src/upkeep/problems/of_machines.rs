@@ -4,6 +4,7 @@ use super::of_uploads::LARGEST;
 use super::{Kind, Problem};
 use crate::upkeep::chores::{CERTIFICATE, Chores};
 use crate::upkeep::machines::Machine;
+use crate::upkeep::rotation::Rotation;
 use lockstep_actors::gateway::{ClusterReport, NodeReport};
 use lockstep_actors::old_data::OldKind;
 use lockstep_protocol::delay::Part;
@@ -147,6 +148,33 @@ fn lost_writes(machine: &Machine<'_>) -> Option<Problem> {
     let remedy = "Read them with `lockstep restore FILE --rehearsal --dir rehearsal`. \
                   Repeat each removal of a person or token in its `lockstep audit`, and then delete that file";
     Some(Problem::new(Kind::LostWrites, &machine.host, cause, remedy))
+}
+
+pub(super) fn rotation(
+    report: &ClusterReport,
+    machines: &[Machine<'_>],
+    rotation: &Rotation,
+    now: Timestamp,
+) -> Vec<Problem> {
+    if !report.view.as_ref().is_some_and(|view| rotation.runs_in(view.cluster)) {
+        return Vec::new();
+    }
+
+    let listed = Vec::from_iter(machines.iter().flat_map(Machine::processes));
+    let awaited = rotation.waits_for(&listed, now.0 / 1_000_000);
+    let problem = |machine: &Machine<'_>| {
+        let cause = format!(
+            "A removed machine still has access to all data, because the replacement of the cluster's secret waits for {}",
+            machine.title()
+        );
+        let remedy = format!(
+            "If that lasts, start this machine with `lockstep serve`, or read its log. If it is lost for good, run `lockstep remove --machine {}`",
+            machine.host
+        );
+        Problem::new(Kind::Rotation, &machine.host, cause, remedy).at(machine)
+    };
+    let is_awaited = |machine: &&Machine<'_>| machine.processes().iter().any(|process| awaited.contains(&process));
+    machines.iter().filter(is_awaited).map(problem).collect()
 }
 
 /// One problem for the whole cluster, because the same input meets the same bug on each machine.

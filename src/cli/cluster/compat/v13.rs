@@ -1,0 +1,31 @@
+//! Cluster version 13, of release 0.6.0.
+
+use crate::cli::cluster::rotation;
+use crate::cli::common::CommandError;
+use crate::cli::common::operator::Operator;
+use lockstep_actors::gateway::ClusterReport;
+use lockstep_console::output::say;
+use lockstep_gateway::upkeep::machines;
+use lockstep_setup::folder::Folder;
+use lockstep_setup::join::last_number;
+use std::collections::BTreeMap;
+use std::path::Path;
+
+/// Version 13 kept its secret when a machine was removed, so the upgrade replaces it if fewer machines remain than have
+/// joined. `before` is the report from before the upgrade.
+pub async fn lock_out_removed_machines(
+    operator: &Operator,
+    before: &ClusterReport,
+    config: &Path,
+) -> Result<(), CommandError> {
+    let old = before.primary().filter(|primary| primary.cluster_version <= 13 && Folder::of(config).is_some());
+    let Some(cluster) = old.and_then(|primary| primary.cluster) else { return Ok(()) };
+
+    if last_number(&operator.service(), cluster).await? as usize > machines::all(before, &BTreeMap::new()).len() {
+        rotation::begin(operator, cluster, &[]).await?;
+        say(
+            "The machines are replacing the cluster's secret and certificate authority, which a removed machine still knows.",
+        );
+    }
+    Ok(())
+}
