@@ -11,7 +11,6 @@ use lockstep_chat::UserName;
 use lockstep_gateway::auth::mail_keys::MailKeys;
 use lockstep_peer::http as peer_http;
 use lockstep_peer::key::PeerKey;
-use serde_json::json;
 use std::net::SocketAddr;
 use std::thread::JoinHandle;
 use std::time::Duration;
@@ -22,6 +21,12 @@ const REPLACED: &str = "has no access any more";
 impl Machines {
     fn remove(&self, machine: u8) -> Ended {
         self.on(1, &["remove", "--machine", &self.site.host(machine), "--yes", "--patience", "120"])
+    }
+
+    /// The drain lets the last machine serve alone.
+    fn leave(&mut self, machine: u8) {
+        self.on(1, &["drain", &machine.to_string()]).is(0, &[]);
+        self.stop(machine);
     }
 
     fn file(&self, machine: u8, file: &str) -> String {
@@ -36,8 +41,8 @@ impl Machines {
     fn has_access(&self, machine: u8) -> [bool; 2] {
         let folder = tempfile::tempdir().expect("a folder");
         let export = folder.path().join("export").display().to_string();
-        [&["token", "create", "ada", "test"][..], &["export", "slack", &export]].map(|command| {
-            let ended = self.on(machine, &[command, &["--patience", "5"]].concat());
+        [&["token", "create", "ada", "test", "--patience", "5"][..], &["export", "slack", &export]].map(|command| {
+            let ended = self.on(machine, command);
             assert!(ended.code == Some(0) || ended.text.contains("not signed by an authority"), "{}", ended.text);
             ended.code == Some(0)
         })
@@ -101,7 +106,7 @@ fn post_without_failure(machines: &Machines) -> Writers<u32> {
         "Bearer {}",
         created.is(0, &[]).split_whitespace().find(|word| word.starts_with("lst_")).expect("a token")
     );
-    let create = Request::with_body("POST", "/v1/channels", &json!({ "name": "load" })).with("Authorization", &token);
+    let create = Request::new("PUT", "/v1/channels/load").with("Authorization", &token);
     assert_eq!(Client::new(machines.gateway(1)).send(&create).expect("a response").status, 201);
 
     Writers::start(&[machines.gateway(1), machines.gateway(2)], "load", 2, move |writer: &Writer| {
@@ -145,8 +150,8 @@ fn a_running_machine_is_locked_out_while_people_post() {
 #[test]
 fn the_replacement_waits_for_an_absent_machine_and_outlasts_a_join_and_a_second_removal() {
     let mut machines = with_ada(3);
-    machines.stop(3);
-    machines.stop(2);
+    machines.leave(3);
+    machines.leave(2);
     machines.remove(3).is(0, &[&machines.site.host(2), "is back, or is removed"]);
     eventually("status names only the absent machine", || {
         let status = machines.on(1, &["status"]).text;
@@ -169,8 +174,8 @@ fn the_replacement_waits_for_an_absent_machine_and_outlasts_a_join_and_a_second_
 #[test]
 fn the_replacement_outlasts_a_crash_in_each_step_and_a_restore_does_not_undo_it() {
     let mut machines = with_ada(3);
-    machines.stop(3);
-    machines.stop(2);
+    machines.leave(3);
+    machines.leave(2);
     machines.remove(3).is(0, &["is back, or is removed"]);
     machines.on(1, &["backup", "meanwhile.backup"]).is(0, &[]);
 
