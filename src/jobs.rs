@@ -32,7 +32,6 @@ use lockstep_net::forms::public_name;
 use lockstep_slack::apps::AppsJob;
 use std::rc::Rc;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 
 fn all() -> Vec<Listed> {
     vec![
@@ -50,7 +49,7 @@ fn all() -> Vec<Listed> {
         listed(|_| Some(PingJob::default())),
         listed(|_| Some(PostsJob)),
         listed(problems),
-        listed(risks),
+        listed(|host| Some(RisksJob { settings_file: host.plan.settings_file.clone() })),
         listed(|host| host.api.outgoing.policy.proxy().map(ProxyJob::new)),
         listed(|_| Some(PushJob)),
         listed(|_| Some(RetentionJob::default())),
@@ -118,10 +117,6 @@ fn certificate(Host { plan, tls, .. }: &Host) -> Option<CertificateJob> {
         tls: tls.clone()?,
         keep_copy: Box::new(keep_copy),
     })
-}
-
-fn risks(Host { api, plan, .. }: &Host) -> Option<RisksJob> {
-    api.watched.is_exposed.load(Ordering::Relaxed).then(|| RisksJob { settings_file: plan.settings_file.clone() })
 }
 
 fn problems(Host { api, plan, .. }: &Host) -> Option<ProblemsJob> {

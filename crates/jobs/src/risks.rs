@@ -1,16 +1,16 @@
-//! Tells the admins of each new risk. It runs on each gateway that other machines can reach, so not in a trial.
+//! Looks for risks, unless the cluster is a trial. The job `problems` tells the admins of them.
 //!
-//! Two gateways make the same message with the same key, so each admin gets it once.
+//! It is a job of its own because it reads all accounts, and looks at a disk that may hang.
 
-use crate::problems::admins::Admins;
 use lockstep_actors::wall_clock::now;
 use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn};
 use lockstep_gateway::state::ClientApi;
 use lockstep_gateway::upkeep::Stored;
-use lockstep_gateway::upkeep::risks::{RiskRecord, Survey, is_same_disk};
+use lockstep_gateway::upkeep::risks::{OF_RESTORE, RiskFacts, Survey, is_same_disk};
 use lockstep_repository::Place;
 use std::path::PathBuf;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 pub struct RisksJob {
@@ -29,29 +29,30 @@ impl Job for RisksJob {
 
     async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
         let service = &turn.api.service;
+        let record: RiskFacts = service.read_vault().await?;
+        if !record.is_in_use && !turn.api.watched.is_exposed.load(Ordering::Relaxed) {
+            return Ok(());
+        }
+
+        let begun_at = now();
         let stored = Stored::read(service).await?;
         let survey = Survey::read(service, &stored, turn.api.file_limits.own).await?;
         let own_disk = self.place_on_own_disk(&stored).await;
+        if survey.has_new_restore(&record) {
+            service.change_findings(|findings| findings.forget(&OF_RESTORE)).await?;
+        }
 
-        let follow = |record: &mut RiskRecord| {
+        let follow = |record: &mut RiskFacts| {
             record.is_in_use = true;
             match &own_disk {
                 Some(place) => record.own_disks.insert(turn.gateway.to_string(), place.clone()),
                 None => record.own_disks.remove(turn.gateway.as_str()),
             };
             survey.add_to(record, turn.gateway.as_str(), service.session_limits().lifetime_hours);
-            record.follow(&survey.risks(&stored, record), now())
+            survey.findings(&stored, record)
         };
-        let due = service.change_vault(follow).await?;
-        if !stored.is_closed || survey.admins.is_empty() {
-            return Ok(()); // The messages wait for the first admin.
-        }
-
-        let admins = Admins::new(service, survey.admins);
-        for (id, bulletin) in due {
-            admins.post(&bulletin).await?;
-            service.change_vault(|record: &mut RiskRecord| record.set_told(&id)).await?;
-        }
+        let risks = service.change_vault(follow).await?;
+        turn.api.watched.findings().risks = Some((begun_at, risks));
         Ok(())
     }
 }

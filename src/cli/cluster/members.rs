@@ -16,7 +16,6 @@ use clap::Args;
 use lockstep_actors::gateway::{ClientRequest, ClusterReport, GatewayHandle, NodePort};
 use lockstep_chat::{Act, Label};
 use lockstep_console::output::{complain, say};
-use lockstep_gateway::upkeep::bulletins::Bulletins;
 use lockstep_gateway::upkeep::chores::Chores;
 use lockstep_gateway::upkeep::machines::{self, Machine, State};
 use lockstep_gateway::upkeep::settings::TeamSettings;
@@ -158,9 +157,9 @@ impl Operator {
 
     /// The data nodes come first, so that a refusal leaves the machine whole.
     async fn voters_on(&self, typed: &str) -> Result<Vec<Voter>, CommandError> {
-        let bulletins: Bulletins = self.service().read_vault().await?;
+        let findings = self.service().read_findings().await?;
         let report = self.gateway.cluster().await;
-        let all = machines::all(&report, &bulletins.names);
+        let all = machines::all(&report, &findings.names);
         let is_meant =
             |machine: &&Machine<'_>| [&machine.host, &machine.name].iter().any(|name| name.eq_ignore_ascii_case(typed));
         let Some(machine) = all.iter().find(is_meant) else {

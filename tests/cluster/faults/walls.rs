@@ -169,7 +169,7 @@ fn each_job_begins_anew_after_a_panic() {
     let count = |what: &str, job: &str| team.metric(&format!("lockstep_job_{what}_total{{name=\"{job}\"}}"));
 
     // These need a public name, or a proxy.
-    let left_out = ["certificate", "dns", "proxy", "risks"];
+    let left_out = ["certificate", "dns", "proxy"];
     for job in lockstep::jobs::specs().iter().filter(|job| !left_out.contains(&job.name)) {
         eventually(job.name, || (count("failures", job.name) > 0).then_some(()));
     }

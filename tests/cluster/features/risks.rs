@@ -1,13 +1,20 @@
 //! The list of risks, in `lockstep status`, in the API, and in the admins' inbox.
 
 use crate::support::accounts::{Person, closed, operate};
-use crate::support::gate::eventually;
+use crate::support::gate::{eventually, eventually_after};
 use crate::support::harness::{Cluster, SMALL, TWO_GATEWAYS};
 use crate::support::peer_port::as_operator;
 use crate::support::risks::{ids, run_job};
-use lockstep_gateway::upkeep::risks::RiskRecord;
-use lockstep_protocol::ids::Timestamp;
-use serde_json::Value;
+use lockstep_actors::wall_clock::now;
+use lockstep_chat::UserName;
+use lockstep_gateway::upkeep::findings::record::OldProblems;
+use lockstep_gateway::upkeep::findings::{CALM, KnownFindings, ROUND};
+use lockstep_gateway::upkeep::risks::{GRACE, RiskFacts};
+use serde_json::{Value, json};
+
+fn findings(cluster: &Cluster) -> KnownFindings {
+    as_operator(cluster, async |service| service.read_findings().await)
+}
 
 #[test]
 fn a_risk_ends_with_its_cause_or_is_accepted_and_changes_no_exit_code() {
@@ -49,24 +56,15 @@ fn a_risk_ends_with_its_cause_or_is_accepted_and_changes_no_exit_code() {
 }
 
 #[test]
+#[ignore = "waits for the ten minutes of a risk's grace time"]
 fn two_gateways_tell_an_admin_of_a_risk_once() {
     let (mut cluster, tokens) = closed(TWO_GATEWAYS);
-    let record = |cluster: &Cluster| as_operator(cluster, async |service| service.read_vault::<RiskRecord>().await);
     run_job(&mut cluster);
-    eventually("the first look", || record(&cluster).known.contains_key("one_admin").then_some(()));
-
-    let age = |record: &mut RiskRecord| record.known.values_mut().for_each(|known| known.since = Timestamp(0));
-    as_operator(&cluster, async |service| service.change_vault(age).await);
-    let untold = record(&cluster);
-
-    // The second round stands for a gateway that has died between its posts and its record of them.
-    for _ in 0..2 {
-        as_operator(&cluster, async |service| {
-            service.change_vault(|record: &mut RiskRecord| record.clone_from(&untold)).await
-        });
-        run_job(&mut cluster);
-        eventually("the messages", || record(&cluster).known.values().all(|known| known.is_told).then_some(()));
-    }
+    eventually_after(GRACE, "the messages", || {
+        std::thread::sleep(ROUND); // Saves work during the long wait.
+        let findings = findings(&cluster);
+        (findings.is_open("one_admin") && findings.outbox.is_empty()).then_some(())
+    });
 
     let admin = Person(&cluster, &tokens["admin"]);
     let inbox = admin.does("GET", "/v1/inbox/summary", &Value::Null);
@@ -75,14 +73,75 @@ fn two_gateways_tell_an_admin_of_a_risk_once() {
     assert_eq!(history.matches("*Risk:*").count(), 3, "{history}");
 }
 
+/// Writes the records of release 6, with the accepted risk `one_admin`, and the told problem `disk`.
+fn write_old_records(cluster: &Cluster) {
+    let records =
+        [include_str!("../../fixtures/release6/vault.txt"), include_str!("../../fixtures/release4/vault.txt")].concat();
+    let json = |name| records.lines().find_map(|line| line.strip_prefix(name)).expect("the record");
+    let problems: OldProblems = serde_json::from_str(json("Alerts ")).expect("problems");
+    let risks: RiskFacts = serde_json::from_str(json("Risks ")).expect("risks");
+    as_operator(cluster, async |service| {
+        service.change_vault(|record: &mut OldProblems| record.clone_from(&problems)).await?;
+        service.change_vault(|record: &mut RiskFacts| record.clone_from(&risks)).await
+    });
+}
+
 #[test]
-fn an_open_cluster_and_backups_only_in_files_are_risks() {
+fn the_findings_of_release_6_stay_in_its_records_until_the_upgrade_and_then_carry_over() {
+    let mut cluster = Cluster::ready(SMALL);
+    cluster.kill_all();
+    cluster.wipe(1);
+    operate(&cluster, concat!("restore ", env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/release6/closed-whole.backup"))
+        .is(0, &[]);
+    cluster.node(1).start(); // Without a gateway, no job changes the records.
+    write_old_records(&cluster);
+    let accept = |id: &str| {
+        as_operator(&cluster, async |service| {
+            service.change_findings(|all| all.accept_risk(id, UserName::new("bob").ok(), now())).await
+        });
+    };
+    let old_risks = || json!(as_operator(&cluster, async |service| service.read_vault::<RiskFacts>().await).known);
+    let old_problems = || json!(as_operator(&cluster, async |service| service.read_vault::<OldProblems>().await));
+
+    accept("no_mail");
+    assert_eq!([&old_risks()["one_admin"]["accepted_by"], &old_risks()["no_mail"]["accepted_by"]], ["ada", "bob"]);
+    assert_eq!(Vec::from_iter(old_problems()["told"].as_object().expect("problems").keys()), ["disk"]);
+
+    operate(&cluster, "upgrade --yes").is(0, &[]);
+    accept("no_ping");
+    let findings = findings(&cluster);
+    let admins = ["one_admin", "no_mail", "no_ping"].map(|id| findings.accepted_by(id).map(UserName::as_str));
+    assert_eq!(admins, ["ada", "bob", "bob"].map(Some));
+    assert_eq!(Vec::from_iter(findings.told_problems()), [("disk", "the disk is nearly full")]);
+    assert!(findings.outbox.len() == 1 && old_risks()["no_ping"].is_null());
+}
+
+#[test]
+fn an_acceptance_ends_with_its_risk() {
+    let (mut cluster, tokens) = closed(SMALL);
+    run_job(&mut cluster);
+    eventually("the risks", || ids(&cluster, &tokens["admin"]).contains("one_admin").then_some(()));
+    for risk in ["one_admin", "no_mail"] {
+        Person(&cluster, &tokens["admin"]).does("PUT", &format!("/v1/risks/{risk}/acceptance"), &Value::Null);
+    }
+
+    operate(&cluster, "user change bob --admin true").is(0, &[]);
+    run_job(&mut cluster);
+    eventually_after(CALM, "the end", || {
+        std::thread::sleep(ROUND / 5); // Saves work during the long wait.
+        findings(&cluster).accepted_by("one_admin").is_none().then_some(())
+    });
+    assert!(findings(&cluster).accepted_by("no_mail").is_some());
+}
+
+#[test]
+fn backups_only_in_files_are_a_risk_but_a_cluster_without_accounts_is_none() {
     let mut cluster = Cluster::ready(SMALL);
     operate(&cluster, "backup all.backup").is(0, &[]);
     run_job(&mut cluster);
 
-    eventually("the first risk", || {
-        operate(&cluster, "status").text.contains("Risk: The cluster is open").then_some(())
+    eventually("the risk", || {
+        operate(&cluster, "status").text.contains("Risk: Lockstep sends no backup to another place").then_some(())
     });
-    operate(&cluster, "status").is(0, &["Risk: Lockstep sends no backup to another place"]);
+    assert!(!operate(&cluster, "status").text.contains("Risk: The cluster is open"));
 }

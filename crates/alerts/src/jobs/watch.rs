@@ -14,7 +14,7 @@ use lockstep_gateway::error::{ApiError, ServiceError};
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
 use lockstep_gateway::state::ClientApi;
 use lockstep_gateway::upkeep::Stored;
-use lockstep_gateway::upkeep::bulletins::{Bulletins, ROUND};
+use lockstep_gateway::upkeep::findings::ROUND;
 use lockstep_gateway::upkeep::problems::Kind;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Instant;
@@ -146,8 +146,8 @@ impl Job for WatchJob {
             return Ok(());
         }
 
-        let bulletins: Bulletins = api.service.read_vault().await?;
-        let told = Told::from_iter(bulletins.told());
+        let findings = api.service.read_findings().await?;
+        let told = Told::from_iter(findings.told_problems());
 
         // After a missed round, another gateway may have done this job, and a problem may have ended and returned.
         let mut before = std::mem::take(&mut self.reported);

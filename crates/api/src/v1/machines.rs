@@ -175,7 +175,7 @@ pub struct MachineList {
 
 impl MachineList {
     pub fn new(report: &ClusterReport, stored: &Stored, findings: &Findings) -> Self {
-        let machines = machines::all(report, &stored.bulletins.names).into_iter();
+        let machines = machines::all(report, &stored.findings.names).into_iter();
         Self {
             machines: machines.map(|machine| MachineJson::new(machine, report, findings)).collect(),
             problems: problems::all(report, Some(stored), findings.dns.clone(), now(), lockstep_alerts::problems::all),

@@ -7,7 +7,7 @@ use lockstep_gateway::endpoint::parameters::Value;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Spec, parameters, values};
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::upkeep::Stored;
-use lockstep_gateway::upkeep::risks::{self, Risk, RiskRecord};
+use lockstep_gateway::upkeep::risks::{self, Risk};
 use serde::Serialize;
 use utoipa::ToSchema;
 use utoipa::openapi::schema::ObjectBuilder;
@@ -52,7 +52,7 @@ async fn set_accepted(context: &Context<'_>, RiskId(id): RiskId, is_accepted: bo
     service.write_by(&Caller { user: admin.clone(), proof: Proof::Operator }, RecordAct { act }).await?;
 
     let by = is_accepted.then_some(admin);
-    service.change_vault(|record: &mut RiskRecord| record.accept(&risk.id, by.clone(), now())).await?;
+    service.change_findings(|findings| findings.accept_risk(&risk.id, by.clone(), now())).await?;
     risk.accepted_by = by.map(|admin| admin.to_string());
     Ok(list)
 }

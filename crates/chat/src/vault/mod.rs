@@ -31,7 +31,7 @@ pub enum VaultName {
     Settings,
     /// The backups that have left the machines.
     Backups,
-    /// The problems that the admins know of.
+    /// The problems that the admins knew of before `Findings`.
     #[serde(rename = "Alerts")] // The fixtures of the releases know it by this name.
     Bulletins,
     /// The bucket for files.
@@ -44,7 +44,7 @@ pub enum VaultName {
     BucketCheck,
     /// The items that jobs have set aside, and the jobs and services that fail.
     Setbacks,
-    /// The risks that the admins know of, or have accepted.
+    /// The facts on which risks depend, and the risks that the admins knew of before `Findings`.
     Risks,
     /// The key of the seals that must outlast a restore. It is written once.
     SealKey,
@@ -52,6 +52,8 @@ pub enum VaultName {
     WarnedDevices,
     /// The progress of the replacement of the cluster's secret and certificate authority.
     Rotation,
+    /// The problems and risks that the admins know of, or have accepted.
+    Findings,
 }
 
 impl VaultName {
@@ -63,15 +65,14 @@ impl VaultName {
             Self::Rotation => false,
             // These describe the backup's own files.
             Self::Bucket | Self::FileKey | Self::BucketCheck => false,
-            Self::Chores | Self::Backups | Self::Bulletins | Self::Setbacks | Self::Risks | Self::WarnedDevices => {
-                false
-            }
+            Self::Chores | Self::Backups | Self::Setbacks | Self::WarnedDevices => false,
+            Self::Bulletins | Self::Risks | Self::Findings => false,
         }
     }
 
     /// The first cluster version with this record, or 0 if every served version has it.
     fn since(self) -> u16 {
-        if self == Self::Rotation { 14 } else { 0 }
+        if matches!(self, Self::Rotation | Self::Findings) { 14 } else { 0 }
     }
 
     /// The key in the store, whose value is a `VaultRecord`.

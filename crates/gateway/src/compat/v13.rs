@@ -3,6 +3,10 @@
 use super::EmptyBefore;
 use crate::error::ServiceError;
 use crate::service::ClientService;
+use crate::service::vault::Vaulted;
+use crate::upkeep::findings::KnownFindings;
+use crate::upkeep::findings::record::OldProblems;
+use crate::upkeep::risks::RiskFacts;
 use crate::upkeep::rotation::Rotation;
 use lockstep_chat::{
     By, ChangePeople, Listing, PersonChange, ReadAccessDigest, ReadLacksAccounts, ReadListings, ReadNamesakes,
@@ -87,11 +91,41 @@ impl ClientService {
         Ok(())
     }
 
-    /// `None` in version 13, whose programs cannot replace the cluster's secret.
-    pub async fn read_rotation(&self) -> Result<Option<Rotation>, ServiceError> {
+    /// `None` in version 13, which lacks the record.
+    pub async fn read_vault_since_14<T: Vaulted>(&self) -> Result<Option<T>, ServiceError> {
         match self.read_vault().await {
             Err(ServiceError::Operation(OperationError::UpgradeUnfinished)) => Ok(None),
             result => result.map(Some),
         }
+    }
+
+    /// `None` in version 13, whose programs cannot replace the cluster's secret.
+    pub async fn read_rotation(&self) -> Result<Option<Rotation>, ServiceError> {
+        self.read_vault_since_14().await
+    }
+
+    /// Keeps problems and risks in the two records that the programs of version 13 read and write.
+    pub(crate) async fn change_old_findings<R>(
+        &self,
+        change: impl Fn(&mut KnownFindings) -> R,
+    ) -> Result<R, ServiceError> {
+        let risks = self.read_vault::<RiskFacts>().await?.known;
+        let change_problems = |problems: &mut OldProblems| {
+            let mut findings = KnownFindings::from_old(problems.clone(), &risks);
+            let before = findings.clone().into_old().1;
+            let result = change(&mut findings);
+            let after;
+            (*problems, after) = findings.into_old();
+            (result, before, after)
+        };
+        let (result, before, after) = self.change_vault(change_problems).await?;
+
+        // Another gateway may have changed other risks in the meantime.
+        let change_risks = |RiskFacts { known, .. }: &mut RiskFacts| {
+            known.retain(|id, _| after.contains_key(id) || !before.contains_key(id));
+            known.extend(after.clone().into_iter().filter(|(id, risk)| before.get(id) != Some(risk)));
+        };
+        self.change_vault(change_risks).await?;
+        Ok(result)
     }
 }

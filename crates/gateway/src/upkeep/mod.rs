@@ -1,17 +1,17 @@
 //! The things that an operator looks after. `docs/internals/problems.md` has the design.
 //!
-//! Reading order: the records in the vault ([`settings`], [`backups`], [`chores`], [`directory`], [`rotation`], [`bulletins`]), then [`machines`],
-//! [`flushes`] and [`dns`], and last [`problems`] and [`risks`], which judge them all.
+//! Reading order: the records in the vault ([`settings`], [`backups`], [`chores`], [`directory`], [`rotation`]), then
+//! [`machines`], [`flushes`] and [`dns`], then [`problems`] and [`risks`], which judge them all, and last [`findings`].
 //!
 //! Not here: the tasks that keep them current (`lockstep_jobs`).
 
 pub mod backups;
-pub mod bulletins;
 pub mod chores;
 pub mod contacts;
 pub mod directory;
 pub mod dns;
 pub mod file_limits;
+pub mod findings;
 pub mod flushes;
 pub mod jobs;
 pub mod machines;
@@ -26,8 +26,8 @@ use crate::service::files::bucket::BucketChoice;
 use crate::service::setbacks::Setbacks;
 use crate::upkeep::directory::Directory;
 use backups::Backups;
-use bulletins::Bulletins;
 use chores::Chores;
+use findings::{Finding, KnownFindings};
 use flushes::Flushes;
 use jobs::{JobSpec, Runs};
 use lockstep_actors::gateway::ClusterReport;
@@ -52,7 +52,7 @@ pub struct Stored {
     pub chores: Chores,
     pub settings: TeamSettings,
     pub backups: Backups,
-    pub bulletins: Bulletins,
+    pub findings: KnownFindings,
     pub bucket: BucketChoice,
     pub directory: Directory,
     pub setbacks: Setbacks,
@@ -70,9 +70,9 @@ async fn read_on_call(service: &ClientService) -> Result<(Vec<TeamView>, u32), S
 
 impl Stored {
     pub async fn read(service: &ClientService) -> Result<Self, ServiceError> {
-        let (jobs, chores, settings, backups, bulletins, bucket, directory, setbacks, rotation) = tokio::try_join!(
+        let (jobs, findings, chores, settings, backups, bucket, directory, setbacks, rotation) = tokio::try_join!(
             service.read_as_operator(ReadJobs),
-            service.read_vault(),
+            service.read_findings(),
             service.read_vault(),
             service.read_vault(),
             service.read_vault(),
@@ -92,7 +92,7 @@ impl Stored {
             chores,
             settings,
             backups,
-            bulletins,
+            findings,
             bucket,
             directory,
             setbacks,
@@ -124,6 +124,8 @@ pub struct Watched {
 pub struct Findings {
     pub gateway: String,
     pub problems: Vec<Kind>,
+    /// The risks of the last survey, and when that began.
+    pub risks: Option<(Timestamp, Vec<Finding>)>,
     pub dns: Option<String>,
     pub flushes: Flushes,
     pub jobs: Vec<(JobSpec, Arc<Runs>)>,

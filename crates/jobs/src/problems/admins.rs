@@ -3,7 +3,7 @@
 use lockstep_chat::{By, Caller, Post, Proof, ReadAccess, Text, TypedWrite, UserName};
 use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::service::ClientService;
-use lockstep_gateway::upkeep::bulletins::Bulletin;
+use lockstep_gateway::upkeep::findings::Bulletin;
 use lockstep_protocol::operation::{IdempotencyKey, OperationError, ScopedKey};
 
 const ATTEMPTS_MAX: u32 = 20;
@@ -15,12 +15,8 @@ pub struct Admins<'a> {
 }
 
 impl<'a> Admins<'a> {
-    pub fn new(service: &'a ClientService, users: Vec<UserName>) -> Self {
-        Self { service, users }
-    }
-
     pub async fn read(service: &'a ClientService) -> Result<Self, ServiceError> {
-        Ok(Self::new(service, service.admins().await?))
+        Ok(Self { service, users: service.admins().await? })
     }
 
     /// The admins' confirmed e-mail addresses.

@@ -3,7 +3,7 @@
 //! This state is in memory. A successor repeats the outbox with the same idempotency keys and `Message-ID`s.
 
 use crate::retries::RETRIED_FOR;
-use lockstep_gateway::upkeep::bulletins::{Bulletin, ROUND};
+use lockstep_gateway::upkeep::findings::{Bulletin, ROUND, Severity};
 use lockstep_outgoing::{Next, OutgoingError};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -22,7 +22,9 @@ pub(super) struct Delivery {
 
 impl Delivery {
     fn is_owed_to(&self, address: &str, now: Instant) -> bool {
-        !self.settled.contains(address) && now - self.begun_at < RETRIED_FOR
+        self.bulletin.severity == Severity::Problem
+            && !self.settled.contains(address)
+            && now - self.begun_at < RETRIED_FOR
     }
 }
 
@@ -114,7 +116,7 @@ mod tests {
     fn tries(rounds: &[(u64, Option<Next>)]) -> Vec<String> {
         let start = Instant::now() + RETRIED_FOR; // No pause of the test looks like a server that hangs.
         let addresses = ["ada", "bob"].map(str::to_owned);
-        let outbox = ["1", "2"].map(|id| Bulletin { id: id.to_owned(), title: String::new(), text: String::new() });
+        let outbox = ["1", "2"].map(|id| Bulletin { id: id.to_owned(), ..Bulletin::default() });
         let mut deliveries = Deliveries::default();
 
         let mut all = Vec::new();
@@ -139,6 +141,13 @@ mod tests {
     #[test]
     fn a_failed_mail_is_repeated_in_order_and_only_for_its_admin() {
         assert_eq!(tries(&[(0, BUSY), (1, None), (10, None)]), ["ada1 bob1 bob2 0", "0", "ada1 ada2 2"]);
+    }
+
+    #[test]
+    fn a_risk_owes_no_mail() {
+        let mut deliveries = Deliveries::default();
+        deliveries.follow(&[Bulletin { severity: Severity::Risk, ..Bulletin::default() }], Instant::now());
+        assert_eq!(deliveries.finished(&["ada".to_owned()], Instant::now()).len(), 1);
     }
 
     #[test]

@@ -1,6 +1,6 @@
-//! Each gateway looks for problems. The live gateway with the first name tells the admins.
+//! Each gateway looks for problems. The live gateway with the first name tells the admins of them, and of the risks.
 //!
-//! Two gateways may both think that they are first. That does no harm, because `upkeep::bulletins` decides in the vault.
+//! Two gateways may both think that they are first. That does no harm, because `upkeep::findings` decides in the vault.
 
 pub mod admins;
 mod deliveries;
@@ -13,8 +13,8 @@ use lockstep_actors::wall_clock::now;
 use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
 use lockstep_gateway::state::ClientApi;
-use lockstep_gateway::upkeep::bulletins::{Bulletins, ROUND, Sightings};
 use lockstep_gateway::upkeep::contacts::Contacts;
+use lockstep_gateway::upkeep::findings::{Finding, KnownFindings, ROUND, Sightings};
 use lockstep_gateway::upkeep::problems::{self, Kind, Problem};
 use lockstep_gateway::upkeep::{Stored, machines};
 use outage::Outage;
@@ -69,7 +69,9 @@ impl Job for ProblemsJob {
         if let Some(stored) = stored
             && outages.is_empty()
         {
-            self.seen.add_round(&found, Instant::now());
+            let (surveyed_at, risks) = api.watched.findings().risks.clone().unzip();
+            self.seen.risks_surveyed_at = surveyed_at;
+            self.seen.add_round(found.iter().map(Finding::from).chain(risks.unwrap_or_default()), Instant::now());
             if stored.is_closed && is_first {
                 self.tell_admins(api, &report, &stored).await?; // The outbox keeps what is not sent.
             }
@@ -129,15 +131,15 @@ impl ProblemsJob {
         report: &ClusterReport,
         stored: &Stored,
     ) -> Result<(), ServiceError> {
-        let machines = machines::all(report, &stored.bulletins.names);
+        let machines = machines::all(report, &stored.findings.names);
         let named = machines.iter().filter(|machine| machines.len() > 1 && machine.name != machine.host);
-        let decide = |bulletins: &mut Bulletins| {
-            bulletins.names = named.clone().map(|machine| (machine.host.clone(), machine.name.clone())).collect();
-            bulletins.tell_changes(&stored.settings.changes, now());
-            bulletins.update(&self.seen, now());
-            bulletins.outbox.clone()
+        let decide = |findings: &mut KnownFindings| {
+            findings.names = named.clone().map(|machine| (machine.host.clone(), machine.name.clone())).collect();
+            findings.tell_changes(&stored.settings.changes, now());
+            findings.update(&self.seen, now());
+            findings.outbox.clone()
         };
-        let outbox = api.service.change_vault(decide).await?;
+        let outbox = api.service.change_findings(decide).await?;
 
         self.deliveries.follow(&outbox, Instant::now());
         if outbox.is_empty() { Ok(()) } else { self.deliver(api).await }
@@ -163,8 +165,8 @@ impl ProblemsJob {
         let finished = self.outage.mail(&mut self.deliveries, mailer.as_deref()).await;
         for delivery in finished {
             if is_told(delivery) {
-                let remove = |bulletins: &mut Bulletins| bulletins.outbox.retain(|other| *other != delivery.bulletin);
-                api.service.change_vault(remove).await?;
+                let remove = |findings: &mut KnownFindings| findings.outbox.retain(|other| *other != delivery.bulletin);
+                api.service.change_findings(remove).await?;
             }
         }
 

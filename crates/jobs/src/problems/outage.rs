@@ -4,18 +4,18 @@ use super::deliveries::{Deliveries, Delivery};
 use lockstep_actors::wall_clock::now;
 use lockstep_gateway::languages::ENGLISH;
 use lockstep_gateway::outgoing::mail::{self, Part};
-use lockstep_gateway::upkeep::bulletins::{Bulletin, Bulletins, Sightings};
+use lockstep_gateway::upkeep::findings::{Bulletin, Finding, KnownFindings, Sightings};
 use lockstep_gateway::upkeep::problems::Problem;
 use lockstep_outgoing::mail::{Mail, Mailer};
 use std::time::Instant;
 
-/// Like the bulletins in the vault, but in this gateway's memory.
+/// Like the findings in the vault, but in this gateway's memory.
 pub struct Outage {
     pub addresses: Vec<String>,
     url: String,
     gateway: String,
     seen: Sightings,
-    bulletins: Bulletins,
+    findings: KnownFindings,
     deliveries: Deliveries,
 }
 
@@ -26,25 +26,25 @@ impl Outage {
             url: url.to_owned(),
             gateway: gateway.to_owned(),
             seen: Sightings::new(Instant::now()),
-            bulletins: Bulletins::default(),
+            findings: KnownFindings::default(),
             deliveries: Deliveries::default(),
         }
     }
 
     /// Whether the admins know of no problem from this gateway, and wait for no mail.
     pub fn is_settled(&self) -> bool {
-        self.bulletins.is_settled()
+        self.findings.is_settled()
     }
 
     pub async fn add_round(&mut self, problems: &[Problem], mailer: Option<&Mailer>) {
-        self.seen.add_round(problems, Instant::now());
-        self.bulletins.update(&self.seen, now());
+        self.seen.add_round(problems.iter().map(Finding::from), Instant::now());
+        self.findings.update(&self.seen, now());
 
         let mut deliveries = std::mem::take(&mut self.deliveries);
-        deliveries.follow(&self.bulletins.outbox, Instant::now());
+        deliveries.follow(&self.findings.outbox, Instant::now());
         let finished = self.mail(&mut deliveries, mailer).await;
 
-        self.bulletins.outbox.retain(|bulletin| finished.iter().all(|delivery| delivery.bulletin != *bulletin));
+        self.findings.outbox.retain(|bulletin| finished.iter().all(|delivery| delivery.bulletin != *bulletin));
         self.deliveries = deliveries;
     }
 
@@ -58,7 +58,7 @@ impl Outage {
     }
 
     fn compose(&self, delivery: &Delivery, address: &str) -> Mail {
-        let Bulletin { id, title, text } = &delivery.bulletin;
+        let Bulletin { id, title, text, .. } = &delivery.bulletin;
         let subject = format!("[Lockstep] {title}: {}", text.lines().next().unwrap_or_default());
         let reason = if delivery.is_posted { "you are an admin" } else { "it could not post in the chat" };
         let origin = format!("{} has sent this mail, because {reason}.", self.gateway);

@@ -13,7 +13,7 @@ use lockstep_actors::wall_clock::now;
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::service::files::bucket::{BucketChoice, Flaw};
 use lockstep_gateway::upkeep::backups::Backups;
-use lockstep_gateway::upkeep::risks::RiskRecord;
+use lockstep_gateway::upkeep::risks::RiskFacts;
 use lockstep_gateway::upkeep::settings::TeamSettings;
 use lockstep_protocol::verify::Finding;
 use lockstep_repository::{BackupName, Place, Reader, RecoveryKey, Repository};
@@ -153,7 +153,7 @@ async fn backup(operator: &Operator, key: Option<RecoveryKey>) -> Result<Part, C
         match decrypt(service, &plan.place, &name, key).await {
             Ok(()) => {
                 // The backup is whole, also if the cluster takes no write now. The risk then stays on the list.
-                let _ = service.change_vault(|record: &mut RiskRecord| record.key_test.clone_from(&key_test)).await;
+                let _ = service.change_vault(|record: &mut RiskFacts| record.key_test.clone_from(&key_test)).await;
                 return Ok(intact("was decrypted and read"));
             }
             Err(failure) => if_intact = State::Unchecked.because(failure.text),

@@ -6,9 +6,9 @@ use super::wire::{again, keeps_its_fields};
 use lockstep_gateway::service::files::bucket::{BucketCheck, BucketChoice, FileKey};
 use lockstep_gateway::service::setbacks::Setbacks;
 use lockstep_gateway::upkeep::backups::Backups;
-use lockstep_gateway::upkeep::bulletins::Bulletins;
 use lockstep_gateway::upkeep::directory::Directory;
-use lockstep_gateway::upkeep::risks::RiskRecord;
+use lockstep_gateway::upkeep::findings::record::OldProblems;
+use lockstep_gateway::upkeep::risks::RiskFacts;
 use lockstep_gateway::upkeep::settings::TeamSettings;
 use serde_json::Value;
 
@@ -16,13 +16,13 @@ fn record_again(name: &str, body: &str) -> Value {
     match name {
         "Settings" => again::<TeamSettings>(body),
         "Backups" => again::<Backups>(body),
-        "Alerts" => again::<Bulletins>(body),
+        "Alerts" => again::<OldProblems>(body),
         "Bucket" => again::<BucketChoice>(body),
         "Directory" => again::<Directory>(body),
         "FileKey" => again::<FileKey>(body),
         "BucketCheck" => again::<BucketCheck>(body),
         "Setbacks" => again::<Setbacks>(body),
-        "Risks" => again::<RiskRecord>(body),
+        "Risks" => again::<RiskFacts>(body),
         other => panic!("vault.txt has a record without a test: {other}"),
     }
 }

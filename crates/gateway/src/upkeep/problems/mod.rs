@@ -129,7 +129,7 @@ pub fn all(
     now: Timestamp,
     of_on_call: fn(&Stored, Timestamp) -> Vec<Problem>,
 ) -> Vec<Problem> {
-    let machines = machines::all(report, &stored.map(|stored| stored.bulletins.names.clone()).unwrap_or_default());
+    let machines = machines::all(report, &stored.map(|stored| stored.findings.names.clone()).unwrap_or_default());
     let shortage = stored.and_then(|stored| of_uploads::shortage(&stored.settings, now));
     let mut all = of_machines::all(report, &machines);
     all.extend(disks(report, &machines, shortage == Some(Shortage::Disk)).map(|(_, problem)| problem));

@@ -1,17 +1,21 @@
 //! Derives the risks from the present state.
 
-use super::{Risk, RiskRecord, Survey, of_old_data, of_people};
+use super::{Risk, RiskFacts, Survey, leavers, of_old_data, restored, single_sign_on, withheld};
 use crate::upkeep::Stored;
-use lockstep_parse::instants::DAY_US;
+use lockstep_chat::{Token, TokenKind};
+use lockstep_parse::instants::{DAY_US, instant};
 use lockstep_protocol::ids::Timestamp;
 
 const KEY_TEST_LASTS_US: u64 = 365 * DAY_US;
 const FILES_PERCENT: u128 = 80;
+const NAMES_MAX: usize = 10;
+/// No state shows that an admin has checked a restore. Its accepted risks end after this time.
+pub(super) const RESTORE_SHOWN_US: u64 = 30 * DAY_US;
 const SET_BACKUPS: &str = "Run `lockstep set backups https://HOST/BUCKET --access-key ID`";
 
 pub(super) struct Facts<'a> {
     pub stored: &'a Stored,
-    pub record: &'a RiskRecord,
+    pub record: &'a RiskFacts,
     pub survey: &'a Survey,
     pub now: Timestamp,
 }
@@ -20,20 +24,48 @@ pub(super) fn risk(id: &str, cause: &str, remedy: &str) -> Risk {
     Risk { id: id.to_owned(), cause: cause.to_owned(), remedy: remedy.to_owned(), accepted_by: None }
 }
 
+pub(super) fn minute(at: Timestamp) -> String {
+    format!("{:.16} UTC", instant(at).replace('T', " "))
+}
+
+pub(super) fn listed(all: impl Iterator<Item = String>) -> String {
+    let mut all = Vec::from_iter(all);
+    if all.len() > NAMES_MAX {
+        let more = all.split_off(NAMES_MAX).len();
+        all.push(format!("and {more} more"));
+    }
+    all.join(", ")
+}
+
+/// Whether the risk with this id, which follows from the last restore, still stands.
+pub(super) fn follows_restore(Facts { stored, record, now, .. }: &Facts<'_>, id: &str) -> bool {
+    let is_open = stored.findings.is_open(id);
+    record.restore.as_ref().is_some_and(|restore| is_open || now.0.saturating_sub(restore.at.0) < RESTORE_SHOWN_US)
+}
+
+/// Without the name of a token or a private channel: a user chooses it, and the text goes to all admins.
+pub(super) fn token_name(token: &Token) -> String {
+    let kind = if matches!(token.kind, TokenKind::Webhook { .. }) { "webhook" } else { "token" };
+    format!("{kind} {} of {}", token.id, token.user)
+}
+
 /// The gravest first.
 pub(super) fn all(facts: &Facts<'_>) -> Vec<Risk> {
     let mut all = Vec::from_iter(access(facts));
-    all.extend(of_people::all(facts));
+    all.extend(restored::find(facts));
+    all.extend(withheld::find(facts));
+    all.extend(single_sign_on::all(facts));
+    all.extend(leavers::all(facts));
     all.extend([backup_place, recovery_key, mail, ping, files].into_iter().filter_map(|find| find(facts)));
     all.extend(of_old_data::all(facts));
     all
 }
 
+/// A cluster without accounts needs no admin. It serves other machines only if its operator has allowed that.
 fn access(facts: &Facts<'_>) -> Option<Risk> {
     const ADD_ADMIN: &str = "Run `lockstep user change HANDLE --admin true`";
     if !facts.stored.is_closed {
-        let cause = "The cluster is open: everybody who reaches it can read, and post under any name";
-        return Some(risk("open", cause, "Add an admin with `lockstep user add`, and run `lockstep auth on`"));
+        return None;
     }
 
     match facts.survey.admins.len() {
@@ -99,7 +131,7 @@ mod tests {
     use crate::upkeep::settings::BackupPlan;
     use lockstep_repository::{Place, RecoveryKey};
 
-    fn facts<'a>(stored: &'a Stored, record: &'a RiskRecord, survey: &'a Survey) -> Facts<'a> {
+    fn facts<'a>(stored: &'a Stored, record: &'a RiskFacts, survey: &'a Survey) -> Facts<'a> {
         Facts { stored, record, survey, now: Timestamp(KEY_TEST_LASTS_US) }
     }
 
@@ -110,7 +142,7 @@ mod tests {
         stored.settings.backups =
             Some(BackupPlan { place: Place::Folder("/vault".into()), key: key.clone(), hour: 3, months: 1 });
         let is_risk = |key, at| {
-            let record = RiskRecord { key_test: Some((key, Timestamp(at))), ..RiskRecord::default() };
+            let record = RiskFacts { key_test: Some((key, Timestamp(at))), ..RiskFacts::default() };
             recovery_key(&facts(&stored, &record, &Survey::default())).is_some()
         };
 
@@ -133,7 +165,7 @@ mod tests {
     #[test]
     fn a_team_needs_two_admins() {
         let stored = Stored { is_closed: true, ..Stored::default() };
-        let record = RiskRecord::default();
+        let record = RiskFacts::default();
         let id = |count| {
             let survey = Survey { admins: vec![lockstep_chat::UserName::anonymous(); count], ..Survey::default() };
             access(&facts(&stored, &record, &survey)).map(|risk| risk.id).unwrap_or_default()

@@ -1,7 +1,6 @@
 //! The risks of earlier copies of the data, which no deletion and no erasure reaches.
 
-use super::causes::{Facts, risk};
-use super::of_people::{follows_restore, minute};
+use super::causes::{Facts, follows_restore, minute, risk};
 use super::{FORMER_CLUSTER, Restore, Risk};
 use crate::upkeep::{Stored, machines};
 use lockstep_actors::gateway::ClusterReport;
@@ -12,7 +11,7 @@ use std::collections::BTreeMap;
 /// A salvage is a problem instead, and expires.
 pub(super) fn on_machines(report: &ClusterReport, stored: &Stored) -> Vec<(String, OldData)> {
     let mut all = Vec::new();
-    for machine in machines::all(report, &stored.bulletins.names) {
+    for machine in machines::all(report, &stored.findings.names) {
         let replaced = machine.old_data().filter(|old| old.kind == OldKind::Replaced);
         all.extend(replaced.map(|old| (machine.title(), old.clone())));
     }
@@ -68,14 +67,14 @@ fn former_cluster(facts: &Facts<'_>) -> Option<Risk> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{RiskRecord, Survey};
+    use super::super::{RiskFacts, Survey};
     use super::*;
     use crate::upkeep::settings::BackupPlan;
     use lockstep_protocol::ids::Timestamp;
     use lockstep_repository::{Place, RecoveryKey};
 
     fn ids(stored: &Stored, restore: Option<Restore>) -> Vec<String> {
-        let record = RiskRecord { restore, ..RiskRecord::default() };
+        let record = RiskFacts { restore, ..RiskFacts::default() };
         let facts = Facts { stored, record: &record, survey: &Survey::default(), now: Timestamp(0) };
         all(&facts).into_iter().map(|risk| risk.id).collect()
     }
