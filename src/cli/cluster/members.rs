@@ -125,11 +125,16 @@ fn removal_effects(report: &ClusterReport, voters: &[Voter]) -> Vec<String> {
 }
 
 /// The processes of a machine that was removed before, so that the command can be repeated until its secret is replaced.
-fn removed_from(report: &ClusterReport, host: &str) -> Option<Vec<Voter>> {
+fn removed_from(report: &ClusterReport, machines: &[Machine<'_>], host: &str) -> Option<Vec<Voter>> {
     let members = report.members()?;
     let on_host = members.iter().filter(|member| machine_of(&member.peer.address).eq_ignore_ascii_case(host));
     let mut voters = BTreeSet::from_iter(on_host.map(|member| member.peer.voter.clone()));
     voters.retain(|voter| members.has_left(voter));
+
+    // Without its data node, a gateway that has never voted is listed as a machine of its own.
+    let gateways = Vec::from_iter(voters.iter().filter_map(Voter::node).map(|id| format!("gateway-{id}")));
+    let left_behind = gateways.iter().filter(|name| machines.iter().any(|machine| machine.host == **name));
+    voters.extend(left_behind.map(|name| Voter::Witness(WitnessName::new(name))));
     (!voters.is_empty()).then(|| voters.into_iter().collect())
 }
 
@@ -163,7 +168,7 @@ impl Operator {
         let is_meant =
             |machine: &&Machine<'_>| [&machine.host, &machine.name].iter().any(|name| name.eq_ignore_ascii_case(typed));
         let Some(machine) = all.iter().find(is_meant) else {
-            if let Some(removed) = removed_from(&report, typed) {
+            if let Some(removed) = removed_from(&report, &all, typed) {
                 return Ok(removed);
             }
             let known = Vec::from_iter(all.iter().map(Machine::title)).join(", ");

@@ -160,8 +160,10 @@ impl Rotation {
             return Next::Wait;
         }
 
-        let has_keys = self.awaited(listed, now_s).all(|participant| participant.ciphertext.is_some());
-        let Some(ciphertext) = own.ciphertext.clone().filter(|_| has_keys) else { return Next::Generate };
+        let Some(ciphertext) = own.ciphertext.clone() else { return Next::Generate };
+        if self.awaited(listed, now_s).any(|participant| participant.ciphertext.is_none()) {
+            return Next::Generate;
+        }
         if self.awaited(listed, now_s).any(|participant| participant.done < own.done) {
             return Next::Wait;
         }

@@ -11,8 +11,8 @@ use lockstep_setup::join::last_number;
 use std::collections::BTreeMap;
 use std::path::Path;
 
-/// Version 13 kept its secret when a machine was removed, so the upgrade replaces it if fewer machines remain than have
-/// joined. `before` is the report from before the upgrade.
+/// Version 13 kept its secret when a machine was removed, so the upgrade replaces it if that may have happened.
+/// `before` is the report from before the upgrade.
 pub async fn lock_out_removed_machines(
     operator: &Operator,
     before: &ClusterReport,
@@ -21,7 +21,11 @@ pub async fn lock_out_removed_machines(
     let old = before.primary().filter(|primary| primary.cluster_version <= 13 && Folder::of(config).is_some());
     let Some(cluster) = old.and_then(|primary| primary.cluster) else { return Ok(()) };
 
-    if last_number(&operator.service(), cluster).await? as usize > machines::all(before, &BTreeMap::new()).len() {
+    let joined = last_number(&operator.service(), cluster).await? as usize;
+    let has_removed_member = before.members().is_some_and(|members| members.iter().any(|member| member.removed));
+    // A gateway that has never voted leaves no trace among the members.
+    let has_fewer_machines = machines::all(before, &BTreeMap::new()).len() < joined;
+    if joined > 0 && (has_removed_member || has_fewer_machines) {
         rotation::begin(operator, cluster, &[]).await?;
         say(
             "The machines are replacing the cluster's secret and certificate authority, which a removed machine still knows.",
