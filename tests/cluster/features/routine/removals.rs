@@ -225,7 +225,7 @@ fn a_cluster_of_version_13_replaces_its_secret_when_it_is_upgraded() {
     machines.site.run(&["restore", backup, "--dir", &name(1), "--address", &machines.site.host(1)]).is(0, &[]);
     machines.launch(1, &["serve"]);
     machines.join(2);
-    machines.stop(2);
+    machines.leave(2);
 
     machines.remove(2).is(0, &["until `lockstep upgrade`"]);
     machines.on(2, &["user", "list"]).is(0, &[]);
