@@ -1,7 +1,7 @@
 //! Checks the current program against the peer messages, vault records and API responses that old releases wrote.
 //!
 //! The files are in `tests/fixtures`, where the `README.md` of each release explains them. `team.rs` starts the gateways
-//! for the responses. Logs and data directories are tested in `crates/protocol/tests/releases.rs` and
+//! for the responses. Logs and data directories are tested in `tests/replay.rs` and
 //! `actors/tests/releases.rs`.
 
 pub mod exchange;

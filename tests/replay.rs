@@ -3,8 +3,6 @@
 //! Release N wrote `log.txt` and `questions.txt` in `tests/fixtures/releaseN`; `README.md` there explains them. With a
 //! difference, old and new nodes would hold different stores (S5), or an upgraded node could not read its log.
 
-mod releases {}
-
 use lockstep_chat::{ChannelName, Outcome, Proof, Query};
 use lockstep_protocol::ids::{Hash, Incarnation, Index, NodeId, RequestId, Voter, WriteId};
 use lockstep_protocol::log::{Batch, LogRecord, seal, unseal};
@@ -29,7 +27,7 @@ struct Logged {
 }
 
 fn lines(release: u8, file: &str) -> Vec<Vec<String>> {
-    let path = format!("{}/../../tests/fixtures/release{release}/{file}", env!("CARGO_MANIFEST_DIR"));
+    let path = format!("{}/tests/fixtures/release{release}/{file}", env!("CARGO_MANIFEST_DIR"));
     let text = std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
     text.lines().map(|line| line.split(' ').map(str::to_owned).collect()).collect()
 }
