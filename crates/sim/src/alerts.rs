@@ -111,6 +111,7 @@ impl Alerts {
             Action::ActOnAlert(act) => self.act(user, act).is_some() == is_done,
             Action::AnswerAlerts(all) if is_done => self.answer(user, &all.answer).is_some(),
             Action::FireAlertTimer(fired) => self.fire(&fired.due).is_some() && is_done,
+            _ if crate::team::is_unknown_timer(action) => true,
             _ if crate::team::covers(action) => self.accounts.apply(user, logged.at, action) == is_done,
             _ => true,
         };

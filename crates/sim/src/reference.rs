@@ -5,7 +5,7 @@
 
 use crate::alerts::{self, Alerts};
 use crate::plan::Workload;
-use crate::team::Team;
+use crate::team::{Team, is_unknown_timer};
 use fastrand::Rng;
 use lockstep_chat::table::kv::{Assisted, Kv, TableError};
 use lockstep_chat::{
@@ -122,9 +122,11 @@ impl Reference {
         }
         let Some(team) = &mut self.team else { return Ok(()) };
         team.wall = wall.unwrap_or(logged.at);
-        require(team.apply(user, logged.at, action) == is_done, Invariant::WrongAnswer, || {
-            format!("against the model, the store {} {logged:?}", if is_done { "applies" } else { "aborts" })
-        })
+        require(
+            is_unknown_timer(action) || team.apply(user, logged.at, action) == is_done,
+            Invariant::WrongAnswer,
+            || format!("against the model, the store {} {logged:?}", if is_done { "applies" } else { "aborts" }),
+        )
     }
 
     /// Applies an earlier operation on trial, as if it had waited since its validation. `Applier` asserts that a refusal
@@ -145,7 +147,8 @@ impl Reference {
         let verdicts = store::validate(&self.store_at(now), std::slice::from_ref(operation), &Hints::default())
             .map_err(damaged)?;
         let is_valid = matches!(verdicts[..], [Verdict::Valid(..)]);
-        let agrees = self.team.as_ref().is_none_or(|team| team.accepts(operation, now) == is_valid);
+        let model = self.team.as_ref().filter(|_| !is_unknown_timer(&operation.action));
+        let agrees = model.is_none_or(|team| team.accepts(operation, now) == is_valid);
         require(agrees, Invariant::WrongAnswer, || format!("against the model, {operation:?} gets {verdicts:?}"))?;
         Ok(is_valid)
     }

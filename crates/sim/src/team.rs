@@ -10,6 +10,8 @@ mod groups;
 mod people;
 mod timers;
 
+pub(crate) use timers::is_unknown_timer;
+
 use lockstep_chat::request::right::Right;
 use lockstep_chat::{
     Action, AssistantPolicy, ChannelName, Feature, GroupChange, OperationKind as Kind, PersonChange, PostPart, Proof,

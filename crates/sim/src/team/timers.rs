@@ -2,9 +2,14 @@
 
 use super::{Team, need};
 use lockstep_chat::{
-    ChangeScheduled, Destination, GrantTerms, ScheduleMessage, ScheduledChange, ScheduledId, SetReminder, Task, Ticket,
-    Timer, Timestamp, TokenId, UserName,
+    Action, ChangeScheduled, Destination, GrantTerms, ScheduleMessage, ScheduledChange, ScheduledId, SetReminder, Task,
+    Ticket, Timer, Timestamp, TokenId, UserName,
 };
+
+/// The model has no devices and no threads, so it cannot tell whether their timers are set.
+pub(crate) fn is_unknown_timer(action: &Action) -> bool {
+    matches!(action, Action::FireTimer(fired) if matches!(fired.timer.task, Task::Tell(..) | Task::CountDeletedReplies(..)))
+}
 
 #[derive(Clone, Debug)]
 pub(super) struct Scheduled {
@@ -36,8 +41,7 @@ impl Team {
     }
 
     pub(super) fn fire(&mut self, timer: &Timer) -> Option<()> {
-        // The model has no devices and no threads.
-        need(self.timers.contains(timer) || matches!(timer.task, Task::Tell(..) | Task::CountDeletedReplies(..)))?;
+        need(self.timers.contains(timer))?;
         self.set_timer(timer.task.clone(), None);
 
         if let Task::EndAccess(user) = &timer.task {
