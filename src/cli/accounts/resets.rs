@@ -13,7 +13,7 @@ use lockstep_chat::{
     Account, Action, CreatePasswordLink, ReadLeaving, ReadTokens, ResetStolen, ResetStolenSince, Timestamp, UserName,
 };
 use lockstep_console::output::complain;
-use lockstep_gateway::service::suspensions::default_start_of_theft;
+use lockstep_gateway::service::suspensions::start_of_theft;
 use serde_json::{Value, json};
 
 /// Says on standard error what still works, because people take a reset for the end of a thief's access.
@@ -66,7 +66,9 @@ pub async fn reset_stolen(
 ) -> Result<Output, CommandError> {
     let user = &account.user;
     let leaving = operator.read(ReadLeaving { user: user.clone() }).await?;
-    let since = since.unwrap_or_else(default_start_of_theft);
+    let since = start_of_theft(since).ok_or_else(|| {
+        CommandError::usage("--since is in the future. Give the earliest day of the theft. Nothing was changed")
+    })?;
     let has_suspensions = operator.service().has_suspensions().await?;
     let reset = |link| -> Action {
         let link = CreatePasswordLink { user: user.clone(), link };

@@ -91,8 +91,12 @@ fn the_reset_of_a_stolen_admin_suspends_what_the_thief_has_opened() {
     operate(&cluster, "user change bob --admin true").is(0, &[]);
     assert!(works(&cluster, &bearer(&app)));
 
-    operate(&cluster, "user reset ada --stolen --since 2099-01-01").is(0, &["knows a webhook"]);
-    assert!(works(&cluster, &helpdesk), "it was opened before that day");
+    operate(&cluster, "user reset ada --stolen --since 2099-01-01").is(2, &["in the future"]);
+    let bob = Person(&cluster, &tokens["member"]);
+    assert_eq!(bob.asks("POST", "/v1/users/ada/stolen", &json!({ "since": in_seconds(3_600) })).status, 400);
+
+    operate(&cluster, &format!("user reset ada --stolen --since {}", in_seconds(0))).is(0, &["knows a webhook"]);
+    assert!(works(&cluster, &helpdesk), "it was opened before that time");
 
     let lines =
         ["helpdesk  admin, the thief of ada", "app, the thief of ada", "a webhook of general  the thief of ada"];
@@ -101,7 +105,6 @@ fn the_reset_of_a_stolen_admin_suspends_what_the_thief_has_opened() {
     let ada = bearer(&operator(&cluster, &["token", "create", "ada", "new"]));
     assert!(Person(&cluster, &ada).does("GET", "/v1/scheduled", NONE).to_string().contains("account_stolen"));
 
-    let bob = Person(&cluster, &tokens["member"]);
     let resumed = bob.does("POST", "/v1/suspensions/resume", &json!({ "handles": ["helpdesk"] }))["accounts"][0].take();
     assert!(!works(&cluster, &helpdesk) && !signs_in(&cluster, "helpdesk", "the password of the thief"));
     use_link(&cluster, &resumed, "an honest password");

@@ -6,15 +6,15 @@ use super::invitations::{Invitation, Mailing, invite};
 use super::suspensions::TokenJson;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
-    ChangePager, CreatePasswordLink, KnownSecret, Label, Leaving, PagerChange, Proof, ReadHasOnCall, ReadLeaving,
-    ReadTokens, ResetStolen, ResetStolenSince, RevokeToken, SuspendedAccount, TokenHash, TokenKind, UnblockUser,
-    UserName,
+    ChangePager, CreatePasswordLink, Invalid, KnownSecret, Label, Leaving, PagerChange, Proof, ReadHasOnCall,
+    ReadLeaving, ReadTokens, ResetStolen, ResetStolenSince, RevokeToken, SuspendedAccount, TokenHash, TokenKind,
+    UnblockUser, UserName,
 };
 use lockstep_gateway::actions::passwords::confirm_admin;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::Code;
 use lockstep_gateway::json::{Id, Instant};
-use lockstep_gateway::service::suspensions::default_start_of_theft;
+use lockstep_gateway::service::suspensions::start_of_theft;
 use lockstep_parse::instants;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -244,7 +244,8 @@ impl Endpoint for ResetStolenUser {
 
     async fn handle(self, context: &Context<'_>, body: Option<Theft>) -> Answered<Self> {
         let Theft { since, password } = body.unwrap_or_default();
-        let since = since.map_or_else(|| Ok(default_start_of_theft()), |text| instants::of_field("since", &text))?;
+        let since = since.map(|text| instants::of_field("since", &text)).transpose()?;
+        let since = start_of_theft(since).ok_or_else(|| Invalid::new("since", "must not be in the future"))?;
         confirm_admin(context, password).await?;
 
         let user = &self.handle;

@@ -12,9 +12,12 @@ use lockstep_parse::instants::DAY_US;
 /// A theft may go unnoticed for this long.
 const THEFT_DAYS: u64 = 30;
 
-/// The time from which the acts of a stolen account count as the thief's, unless an admin knows better.
-pub fn default_start_of_theft() -> Timestamp {
-    Timestamp(now().0.saturating_sub(THEFT_DAYS * DAY_US))
+/// The time from which the acts of a stolen account count as the thief's. `None` for a time in the future, with which
+/// a typing error would leave the thief's accounts open.
+pub fn start_of_theft(given: Option<Timestamp>) -> Option<Timestamp> {
+    let now = now();
+    let start = given.unwrap_or(Timestamp(now.0.saturating_sub(THEFT_DAYS * DAY_US)));
+    (start <= now).then_some(start)
 }
 
 impl ClientService {
