@@ -12,6 +12,7 @@ use crate::cli::common::operator::{NODE_TIMEOUT, Operator, POLL_INTERVAL};
 use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::safe;
 use crate::cli::common::{CommandError, block_on};
+use crate::settings::Settings;
 use clap::Args;
 use lockstep_actors::gateway::{ClientRequest, ClusterReport, GatewayHandle, NodePort};
 use lockstep_chat::{Act, Label};
@@ -25,6 +26,7 @@ use lockstep_protocol::operation::Answer;
 use lockstep_protocol::operator::{OperatorAnswer, OperatorRefusal, OperatorRequest};
 use lockstep_protocol::version::NEWEST;
 use lockstep_protocol::view::{View, machine_of};
+use lockstep_setup::folder::Folder;
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::process::ExitCode;
@@ -83,10 +85,14 @@ pub fn remove(arguments: &Remove) -> Result<ExitCode, CommandError> {
             Some(machine) => operator.voters_on(machine).await?,
             None => Vec::from_iter(arguments.node.clone()),
         };
+        let config = arguments.target.config.find()?;
+        if arguments.machine.is_some() {
+            require_other_machine(&voters, &config)?;
+        }
         arguments.confirmation.require(&removal_effects(&operator.report_with_primary().await?, &voters)).await?;
 
         if arguments.machine.is_some() {
-            operator.remove_machine(&voters, &arguments.target.config.find()?).await?;
+            operator.remove_machine(&voters, &config).await?;
         } else {
             operator.remove_all(&voters).await?;
         }
@@ -111,6 +117,15 @@ pub fn upgrade(arguments: &Upgrade) -> Result<ExitCode, CommandError> {
     let said = block_on(async { Operator::of(&arguments.target)?.upgrade(&arguments.confirmation, &config).await })?;
     say(said);
     Ok(ExitCode::SUCCESS)
+}
+
+/// The new secret would lock the command itself out, before it has finished the removal.
+fn require_other_machine(leaving: &[Voter], config: &Path) -> Result<(), CommandError> {
+    let own = Voter::Replica(NodeId(Settings::load_any(config)?.0.node.id));
+    if Folder::of(config).is_some() && leaving.contains(&own) {
+        return Err(CommandError::usage("a machine cannot remove itself. Run this command on a machine that stays"));
+    }
+    Ok(())
 }
 
 /// People mostly remove a lost machine, so one that answers may be a mistyped name.

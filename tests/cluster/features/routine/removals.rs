@@ -210,9 +210,10 @@ fn the_command_finishes_a_removal_that_has_left_a_gateway_without_a_vote_behind(
     machines.wait_for_status(1, 0, &["witnesses gateway-"]);
     let staying = if machines.on(1, &["status"]).text.contains("witnesses gateway-1") { 1 } else { 2 };
     let leaving = 3 - staying;
-    machines.on(staying, &["remove", &format!("node-{leaving}"), "--yes"]).is(0, &[]);
-
     let remove = ["remove", "--machine", &machines.site.host(leaving), "--yes", "--patience", "120"];
+    machines.on(leaving, &remove).is(2, &["a machine that stays"]);
+
+    machines.on(staying, &["remove", &format!("node-{leaving}"), "--yes"]).is(0, &[]);
     machines.on(staying, &remove).is(0, &[REPLACED, "had no vote"]);
     machines.stop(leaving);
     machines.wait_for_status(staying, 0, &["healthy"]);
@@ -222,7 +223,7 @@ fn the_command_finishes_a_removal_that_has_left_a_gateway_without_a_vote_behind(
 fn a_cluster_of_version_13_replaces_its_secret_when_it_is_upgraded() {
     let mut machines = Machines::new(2);
     let backup = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/release6/closed-whole.backup");
-    machines.site.run(&["restore", backup, "--dir", &name(1), "--address", &machines.site.host(1)]).is(0, &[]);
+    machines.site.run(&["restore", backup, "--yes", "--dir", &name(1), "--address", &machines.site.host(1)]).is(0, &[]);
     machines.launch(1, &["serve"]);
     machines.join(2);
     machines.leave(2);
