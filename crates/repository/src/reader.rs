@@ -94,11 +94,16 @@ impl Reader {
         Objects { repository: &self.repository, series: &self.name.series }
     }
 
-    /// The last backup of each other series, unless this one descends from it. `all` is from `Repository::backups`.
-    pub fn other_histories<'a>(&self, all: &'a [BackupName]) -> Vec<&'a BackupName> {
-        let ends = all.chunk_by(|one, next| one.series == next.series).filter_map(|series| series.last());
+    /// The last backup of each other series that may know more than this one: this one does not descend from that
+    /// backup, or that series has changed its access after this one began. `all` is from `Repository::backups`.
+    pub async fn other_histories<'a>(&self, all: &'a [BackupName]) -> Result<Vec<&'a BackupName>, Error> {
+        let begin = &all.iter().find(|name| name.series == self.name.series).unwrap_or(&self.name).time;
+        let records = self.repository.access_names().await?;
+        let went_on = |end: &BackupName| records.iter().any(|name| name.series == end.series && name.time > *begin);
         let is_ancestor = |end: &BackupName| self.head.ancestors.get(&end.series) >= Some(&end.number);
-        ends.filter(|end| end.series != self.name.series && !is_ancestor(end)).collect()
+
+        let ends = all.chunk_by(|one, next| one.series == next.series).filter_map(|series| series.last());
+        Ok(ends.filter(|end| end.series != self.name.series && (!is_ancestor(end) || went_on(end))).collect())
     }
 
     /// The access records of this backup's history, the oldest first: those of its own series, and of each series that

@@ -66,7 +66,7 @@ impl Team {
         let all = self.repository().backups().await.expect("listed");
         let key = RecoveryKey::find_in(&self.key.text()).expect("a key");
         let reader = Reader::open(self.repository(), all.last().expect("a backup"), key).await.expect("opened");
-        reader.other_histories(&all).iter().map(|name| name.number).collect()
+        reader.other_histories(&all).await.expect("listed").iter().map(|name| name.number).collect()
     }
 
     async fn read_newest(&self, key: &RecoveryKey, file: usize) -> Result<Option<usize>, Error> {
@@ -176,6 +176,20 @@ async fn only_an_abandoned_history_is_named_and_it_never_expires() {
     }
     assert_eq!(team.other_histories().await, [3]);
     assert!(team.object_of(20_000).exists());
+}
+
+#[actix_rt::test]
+async fn a_history_that_has_changed_its_access_after_a_trial_restore_is_a_rival() {
+    let team = Team::new().await;
+    team.back_up(&[], true).await.expect("made");
+    let real = team.catalog.replace_with(|catalog| catalog.successor(2));
+    let record_access = async |at_s| team.repository().put_access(&real, &team.key.public(), at_s, ()).await;
+    team.back_up(&[], true).await.expect("made");
+
+    record_access(86_400 + 60).await.expect("stored");
+    assert!(team.other_histories().await.is_empty());
+    record_access(2 * 86_400 + 60).await.expect("stored");
+    assert_eq!(team.other_histories().await, [1]);
 }
 
 #[actix_rt::test]

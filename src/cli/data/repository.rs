@@ -124,6 +124,8 @@ pub struct Opened {
     name: BackupName,
     /// The last backups of the other histories at its address.
     rivals: Vec<BackupName>,
+    /// No other series has a backup that `--at` matches.
+    is_only_match: bool,
     /// For errors.
     title: PathBuf,
     skips_damage: bool,
@@ -133,7 +135,7 @@ impl Opening {
     /// Refuses to choose between rival histories. The newest backup may be that of a trial restore.
     pub async fn open_for_restore(&self, address: &Path, outgoing: &ProxyFlags) -> Result<Opened, CommandError> {
         let opened = self.open(address, outgoing).await?;
-        if self.at.is_some() || opened.rivals.is_empty() {
+        if opened.rivals.is_empty() || opened.is_only_match {
             opened.warn_of_rivals();
             return Ok(opened);
         }
@@ -142,7 +144,7 @@ impl Opening {
         let choices = String::from_iter(opened.rivals.iter().chain([&opened.name]).map(line));
         Err(CommandError::usage(format!(
             "this address has the backups of several histories, such as those before and after a restore or a recovery. \
-             Each may have writes that the others lack. Nothing was changed. Choose one:{choices}"
+             Each may have writes or removals that the others lack. Nothing was changed. Choose one:{choices}"
         )))
     }
 
@@ -162,18 +164,24 @@ impl Opening {
             }
             opened => opened.map_err(with_damage_hint)?,
         };
-        let rivals = reader.other_histories(&all).into_iter().cloned().collect();
+        let rivals = reader.other_histories(&all).await?.into_iter().cloned().collect();
         let skips_damage = self.skip_damaged_files;
         if !skips_damage {
             reader.require_all().await.map_err(with_damage_hint)?;
         }
-        Ok(Opened { skips_damage, rivals, ..Opened::new(reader, &name, &place) })
+        let is_only_match = all.iter().all(|other| other.series == name.series || !self.matches(other));
+        Ok(Opened { skips_damage, rivals, is_only_match, ..Opened::new(reader, &name, &place) })
+    }
+
+    /// Without `--at`, every backup matches.
+    fn matches(&self, name: &BackupName) -> bool {
+        let wanted = self.at.as_deref().unwrap_or_default().trim().replace(':', "-").replace(' ', "T");
+        format!("{name}.age").starts_with(&wanted)
     }
 
     fn choose(&self, all: &[BackupName], place: &Place) -> Result<BackupName, CommandError> {
-        let wanted = self.at.as_deref().unwrap_or_default().trim().replace(':', "-").replace(' ', "T");
         let times = Vec::from_iter(all.iter().map(|name| name.time.as_str())).join(", ");
-        all.iter().rfind(|name| format!("{name}.age").starts_with(&wanted)).cloned().ok_or_else(|| {
+        all.iter().rfind(|name| self.matches(name)).cloned().ok_or_else(|| {
             CommandError::new(match times.as_str() {
                 "" => format!("{place} has no backup. Name the address that `lockstep set backups` was given"),
                 _ => format!("{place} has no backup of that day or time. It has {times}"),
@@ -216,7 +224,7 @@ fn with_damage_hint(error: Error) -> CommandError {
 impl Opened {
     pub fn new(reader: Reader, name: &BackupName, place: &Place) -> Self {
         let title = format!("the backup of {} in {place}", name.time).into();
-        Self { reader, name: name.clone(), rivals: Vec::new(), title, skips_damage: false }
+        Self { reader, name: name.clone(), rivals: Vec::new(), is_only_match: true, title, skips_damage: false }
     }
 
     fn warn_of_rivals(&self) {
@@ -330,6 +338,7 @@ pub fn check(address: &Path, opening: &Opening, outgoing: &ProxyFlags) -> Result
     block_on(async {
         let opened = opening.open(address, outgoing).await?;
         opened.warn_of_rivals();
+        opened.access_records().await?;
         opened.check().await
     })
 }

@@ -95,7 +95,7 @@ fn a_restore_lets_no_leaver_back_in_and_still_undoes_deletions() {
 
     // The flag skips the ends. The next restore still finds them in the earlier folder.
     assert!(
-        restore(&mut cluster, "before-wednesday", " --keep-access")
+        restore(&mut cluster, "before-wednesday", " --keep-access --yes")
             .contains("undone:\n  removed or suspended: ada, lea")
     );
     assert!(works(&cluster, &tokens["admin"]));
@@ -160,7 +160,7 @@ fn a_restore_takes_no_setting_back_but_a_shorter_retention() {
     restore(&mut cluster, "before-tuesday", "");
     let shown = |command| operate(&cluster, command).is(0, &[]).to_owned();
     let users = shown("user list");
-    let line_of = |name| users.lines().find(|line| line.starts_with(name)).unwrap_or_default();
+    let line_of = |name| users.lines().find(|line| line.contains(name)).unwrap_or_default();
     assert!(line_of("nora").contains("2099-01-2") && line_of("bob").contains("guest"), "{users}");
     assert!(shown("auth show").contains("required") && shown("app list").contains("invited"));
 

@@ -1,6 +1,6 @@
 //! Gives each channel its newer members. The members of a direct conversation never change.
 
-use crate::accounts::Token;
+use crate::accounts::{Token, attributes};
 use crate::channels::conversations::{self, Details};
 use crate::channels::{self, memberships};
 use crate::on_call;
@@ -40,7 +40,7 @@ pub(super) fn take_members(store: &mut Overlay<'_>, newer: &Overlay<'_>) -> Resu
         let details = conversations::details(newer, name)?;
         match channels::find(store, name)? {
             Some(old) if old.created_at == channel.created_at => keep_longer_retention(store, name, &details)?,
-            None if targets.contains(name) => create_empty(store, &channel, &details)?,
+            None if targets.contains(name) || has_bot(newer, name)? => create_empty(store, &channel, &details)?,
             Some(_) | None => continue,
         }
 
@@ -71,6 +71,16 @@ fn targets_of_programs(store: &Overlay<'_>) -> Result<BTreeSet<ChannelName>> {
         }
     }
     Ok(targets)
+}
+
+/// Without its channel, each post of an app would fail.
+fn has_bot(store: &Overlay<'_>, name: &ChannelName) -> Result<bool> {
+    for member in memberships::all_members(store, name)? {
+        if attributes::is_bot(store, &member)? {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// The backup's period would delete messages that the team has decided to keep. A shorter newer period may be the mistake

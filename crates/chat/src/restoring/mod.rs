@@ -28,7 +28,7 @@ use crate::types::feature::Feature;
 use crate::types::ids::AlertId;
 use crate::types::names::UserName;
 use crate::types::time::Timestamp;
-use crate::{alerts, on_call};
+use crate::{alerts, leavers, on_call};
 use std::collections::BTreeSet;
 
 /// The store of a backup, before it serves.
@@ -67,9 +67,7 @@ impl RestoredStore<'_> {
         let mut differences = Differences { has_diverged: !diverged.is_empty(), ..Differences::default() };
         let batch = self.change(|context| {
             differences.subjects = families::take_access(context.store, &newest.store())?;
-            if Feature::AcknowledgementTimeouts.begins_between(newest.version, self.version) {
-                on_call::set_default_timeouts(context.store)?;
-            }
+            migrate_access(context.store, newest.version, self.version)?;
             for record in earlier.iter().chain([newest]) {
                 differences.channels.extend(channels::take_members(context.store, &record.store())?);
             }
@@ -100,6 +98,17 @@ impl RestoredStore<'_> {
         })?;
         Ok(store.into_batch())
     }
+}
+
+/// Repeats the steps of an upgrade that change access, for records that come from an earlier cluster version.
+fn migrate_access(store: &mut Overlay<'_>, from: u16, to: u16) -> Result<()> {
+    if Feature::AcknowledgementTimeouts.begins_between(from, to) {
+        on_call::set_default_timeouts(store)?;
+    }
+    if Feature::Suspensions.begins_between(from, to) {
+        leavers::suspend::suspend_tokens_of_leavers(store)?;
+    }
+    Ok(())
 }
 
 pub fn has_accounts(kv: &dyn ReadKv) -> Result<bool> {

@@ -35,18 +35,21 @@ fn an_email_address_and_the_end_of_a_guest_stay_while_a_title_returns() {
 }
 
 #[test]
-fn a_new_channel_outlasts_a_restore_only_if_a_webhook_posts_to_it() {
+fn a_new_channel_outlasts_a_restore_only_if_a_program_posts_to_it() {
     let mut cluster = Cluster::team(14);
     let backup = cluster.backup();
-    for name in ["builds", "chatter"] {
+    for name in ["builds", "chatter", "deploys"] {
         cluster.by("bob", create(name)).expect("created");
     }
+    let attribute = AccountAttribute::Kind(Some(AccountKind::Bot)).into();
+    cluster.operate(SetAccountAttribute { user: user("eve"), attribute });
+    cluster.by("bob", AddMember { channel: channel("deploys"), member: user("eve") }).expect("added");
     let kind = TokenKind::Webhook { channel: channel("builds") }.into();
     cluster.operate(CreateToken { user: user("bob"), token: token(21).into(), kind });
     cluster.restore(&backup);
 
     let names = export::list(&cluster.disk, false).expect("reads").into_iter().map(|listed| listed.channel.name);
-    assert_eq!(Vec::from_iter(names), [channel("builds"), channel("general")]);
+    assert_eq!(Vec::from_iter(names), [channel("builds"), channel("deploys"), channel("general")]);
     assert!(cluster.try_it("bob", Proof::Token(token(21)), rich_post("builds", "passed", Vec::new())).is_ok());
 }
 

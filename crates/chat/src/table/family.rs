@@ -5,7 +5,7 @@
 
 use crate::table::kv::KeyRange;
 
-/// What a restore does with the records of a family (`restoring`).
+/// The way in which a restore treats the records of a family (`restoring`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Restored {
     /// They return to the backup.

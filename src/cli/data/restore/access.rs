@@ -80,7 +80,10 @@ impl Access {
     /// The reasons to ask before the restore goes on.
     pub fn doubts(&self) -> Vec<String> {
         match self.source {
-            Source::NoAccounts | Source::ChosenBackup | Source::Newer => Vec::new(),
+            Source::NoAccounts | Source::Newer => Vec::new(),
+            Source::ChosenBackup => {
+                Vec::from_iter(self.changes.iter().map(|change| format!("--keep-access undoes this: {change}")))
+            }
             Source::NoNewerData => vec![format!(
                 "there are no newer data, so the restore knows of removals only up to the backup of {}. People who were \
                  removed later get in again, and revoked tokens and replaced passwords work again",
