@@ -91,8 +91,11 @@ fn the_findings_of_release_6_stay_in_its_records_until_the_upgrade_and_then_carr
     let mut cluster = Cluster::ready(SMALL);
     cluster.kill_all();
     cluster.wipe(1);
-    operate(&cluster, concat!("restore ", env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/release6/closed-whole.backup"))
-        .is(0, &[]);
+    operate(
+        &cluster,
+        concat!("restore --yes ", env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/release6/closed-whole.backup"),
+    )
+    .is(0, &[]);
     cluster.node(1).start(); // Without a gateway, no job changes the records.
     write_old_records(&cluster);
     let accept = |id: &str| {

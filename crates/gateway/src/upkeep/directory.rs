@@ -1,14 +1,10 @@
 //! The settings and the state of SCIM, LDAP, and the provider's groups. `crate::provisioning` acts on them.
 
 use crate::service::vault::Vaulted;
-use lockstep_chat::{TokenHash, UserName, VaultName};
+use lockstep_chat::{TokenHash, VaultName};
 use lockstep_outgoing::ldap::Server;
-use lockstep_parse::instants::DAY_US;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
-
-const TAKEOVERS_MAX: usize = 20;
 
 /// Only an operator's command changes the settings in it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -17,27 +13,6 @@ pub struct Directory {
     pub scim: Option<Scim>,
     pub ldap: Option<Ldap>,
     pub sign_on: SignOnOptions,
-    /// The leavers whose accounts SCIM wanted to give to another person, each with the time of the first refusal.
-    takeovers: BTreeMap<UserName, Timestamp>,
-}
-
-fn is_recent(at: Timestamp, now: Timestamp) -> bool {
-    now.0.abs_diff(at.0) < DAY_US
-}
-
-impl Directory {
-    /// A repeat within a day changes nothing.
-    pub fn note_takeover(&mut self, user: &UserName, now: Timestamp) {
-        self.takeovers.retain(|_, at| is_recent(*at, now));
-        if self.takeovers.len() < TAKEOVERS_MAX {
-            self.takeovers.entry(user.clone()).or_insert(now);
-        }
-    }
-
-    /// Those of the last day. Lockstep cannot see whether the admins have mended the directory.
-    pub fn takeovers(&self, now: Timestamp) -> impl Iterator<Item = &UserName> {
-        self.takeovers.iter().filter(move |(_, at)| is_recent(**at, now)).map(|(user, _)| user)
-    }
 }
 
 impl Vaulted for Directory {

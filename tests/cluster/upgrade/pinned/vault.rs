@@ -18,13 +18,19 @@ fn record_again(name: &str, body: &str) -> Value {
         "Backups" => again::<Backups>(body),
         "Alerts" => again::<OldProblems>(body),
         "Bucket" => again::<BucketChoice>(body),
-        "Directory" => again::<Directory>(body),
+        "Directory" => with_dropped_field(again::<Directory>(body), "takeovers", body),
         "FileKey" => again::<FileKey>(body),
         "BucketCheck" => again::<BucketCheck>(body),
         "Setbacks" => again::<Setbacks>(body),
         "Risks" => again::<RiskFacts>(body),
         other => panic!("vault.txt has a record without a test: {other}"),
     }
+}
+
+/// For a field that this release drops on purpose, and whose absence the earlier releases accept.
+fn with_dropped_field(mut written: Value, field: &str, body: &str) -> Value {
+    written[field] = body.parse::<Value>().expect("JSON")[field].take();
+    written
 }
 
 #[test]

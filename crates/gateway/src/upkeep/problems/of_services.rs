@@ -9,7 +9,7 @@ use crate::upkeep::directory::Ldap;
 use crate::upkeep::machines::{live_gateways, live_processes};
 use crate::upkeep::settings::{BackupPlan, FILES, MAIL};
 use lockstep_actors::gateway::ClusterReport;
-use lockstep_chat::{JobName, Trouble, UserName};
+use lockstep_chat::{JobName, Trouble};
 use lockstep_parse::instants::DAY_US;
 use lockstep_protocol::ids::Timestamp;
 use std::collections::BTreeSet;
@@ -29,7 +29,6 @@ pub(super) fn all(report: &ClusterReport, stored: &Stored, now: Timestamp) -> Ve
     all.extend(bucket(&stored.bucket));
     all.extend(mail(stored, &live));
     all.extend(stored.directory.ldap.as_ref().and_then(ldap));
-    all.extend(stored.directory.takeovers(now).map(takeover));
     all.extend(stored.jobs.get(&JobName::Apps).and_then(|job| job.progress.trouble.as_ref()).map(app));
     all.extend(settings(stored, &live_gateways(report)));
     all
@@ -133,15 +132,6 @@ fn mail(stored: &Stored, live: &BTreeSet<String>) -> Option<Problem> {
 fn ldap(Ldap { problem, .. }: &Ldap) -> Option<Problem> {
     let cause = format!("The team does not follow LDAP, so leavers keep their access: {}", problem.as_ref()?);
     Some(Problem::new(Kind::Directory, "", cause, "`lockstep set ldap --sync` tries again at once"))
-}
-
-fn takeover(user: &UserName) -> Problem {
-    let cause = format!("SCIM wanted to give the account of {user}, who has left, to another person. That was stopped");
-    let remedy = format!(
-        "For a newcomer, delete the leaver's entry, as docs/run/directory.md shows. Only if the same person is back \
-         with a new name, run `lockstep user unblock {user}`, and see `lockstep user bring-back`"
-    );
-    Problem::new(Kind::Directory, &format!("takeover {user}"), cause, remedy)
 }
 
 fn app(Trouble { host, cause, .. }: &Trouble) -> Problem {

@@ -1,6 +1,6 @@
 //! Derives the risks from the present state.
 
-use super::{Risk, RiskFacts, Survey, leavers, of_old_data, restored, single_sign_on, withheld};
+use super::{Risk, RiskFacts, Survey, leavers, of_old_data, restored, single_sign_on};
 use crate::upkeep::Stored;
 use lockstep_chat::{Token, TokenKind};
 use lockstep_parse::instants::{DAY_US, instant};
@@ -53,7 +53,6 @@ pub(super) fn token_name(token: &Token) -> String {
 pub(super) fn all(facts: &Facts<'_>) -> Vec<Risk> {
     let mut all = Vec::from_iter(access(facts));
     all.extend(restored::find(facts));
-    all.extend(withheld::find(facts));
     all.extend(single_sign_on::all(facts));
     all.extend(leavers::all(facts));
     all.extend([backup_place, recovery_key, mail, ping, files].into_iter().filter_map(|find| find(facts)));

@@ -9,7 +9,6 @@ mod leavers;
 mod of_old_data;
 mod restored;
 mod single_sign_on;
-mod withheld;
 
 use super::file_limits::{FileLimits, OwnFileLimits};
 use super::findings::record::OldRisks;
@@ -20,7 +19,7 @@ use crate::service::ClientService;
 use crate::service::vault::Vaulted;
 use lockstep_actors::old_data::OldData;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{LooseTokens, ReadFileBytes, ReadLooseTokens, ReadWithheld, UserName, VaultName, WithheldAccess};
+use lockstep_chat::{LooseTokens, ReadFileBytes, ReadLooseTokens, UserName, VaultName};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_repository::PublicKey;
 use serde::{Deserialize, Serialize};
@@ -93,7 +92,6 @@ pub struct Survey {
     file_bytes: u64,
     limits: FileLimits,
     loose_tokens: LooseTokens,
-    withheld: Vec<WithheldAccess>,
     /// Each with the title of its machine.
     old_data: Vec<(String, OldData)>,
     /// If one of the last views came from a restore or a recovery.
@@ -104,11 +102,10 @@ pub struct Survey {
 impl Survey {
     /// It reads all accounts and tokens, so nothing should poll it each second.
     pub async fn read(service: &ClientService, stored: &Stored, own: OwnFileLimits) -> Result<Self, ServiceError> {
-        let (admins, file_bytes, loose_tokens, withheld) = tokio::try_join!(
+        let (admins, file_bytes, loose_tokens) = tokio::try_join!(
             service.admins(),
             service.read_as_operator(ReadFileBytes),
             service.read_as_operator(ReadLooseTokens),
-            service.read_as_operator(ReadWithheld),
         )?;
         let report = service.recent_cluster().await;
 
@@ -117,7 +114,6 @@ impl Survey {
             file_bytes,
             limits: own.over(stored.settings.files),
             loose_tokens,
-            withheld,
             old_data: of_old_data::on_machines(&report, stored),
             restore: of_old_data::last_restore(&report),
             live_gateways: machines::live_gateways(&report),

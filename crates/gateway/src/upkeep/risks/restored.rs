@@ -16,13 +16,11 @@ pub(super) fn find(facts: &Facts<'_>) -> Option<Risk> {
         )
     } else {
         format!(
-            "The server was restored to the backup of {at}, so access that was ended later may work again, unless the restore has listed it"
+            "The server was restored to the backup of {at}. Access that ended after the time which the restore has named may work again"
         )
     };
-    let remedy = "Repeat each later `lockstep user disable`, `user erase`, `user reset --stolen` and `token revoke`, \
-                  each removal from a private channel, and each limit of an app. \
-                  Also repeat each removal of a device that rings, and each replaced secret of an alert source. \
-                  Then accept this risk";
+    let remedy = "Repeat the removals of people, members, tokens and devices since that time, and replace again the \
+                  passwords and secrets that were replaced since. Then accept this risk";
     Some(risk(RESTORED, &cause, remedy))
 }
 
