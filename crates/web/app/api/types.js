@@ -30,6 +30,20 @@
  */
 
 /**
+ * @typedef {{
+ *   error?: string | null,
+ *   handle: string,
+ *   link?: string | null,
+ * }} AccountDecision
+ */
+
+/**
+ * @typedef {{
+ *   accounts: Array<AccountDecision>,
+ * }} AccountDecisions
+ */
+
+/**
  * @typedef {"person" | "bot"} AccountKind
  */
 
@@ -228,6 +242,7 @@
  *   guests: boolean,
  *   name: string,
  *   reach: Reach,
+ *   reads_messages: boolean,
  *   settings: AppSettings,
  *   sockets: number,
  *   trouble?: AppTrouble | null,
@@ -268,6 +283,7 @@
  *   name?: string | null,
  *   password?: string | null,
  *   reach?: Reach | null,
+ *   reads_messages?: boolean | null,
  *   settings?: AppSettings | null,
  * }} AppDraft
  */
@@ -1150,6 +1166,14 @@
 
 /**
  * @typedef {string} Id
+ */
+
+/**
+ * @typedef {{
+ *   handles: Array<string>,
+ *   password?: string | null,
+ *   same_person: boolean,
+ * }} IdentityDecision
  */
 
 /**
@@ -2083,7 +2107,7 @@
  */
 
 /**
- * @typedef {"no_quorum" | "down" | "slow" | "disk" | "files" | "bucket" | "backup" | "no_backup" | "certificate" | "mail" | "bug" | "directory" | "app" | "dns" | "job" | "upgrade" | "settings" | "unanswered" | "on_call" | "lost_writes"} ProblemKind
+ * @typedef {"no_quorum" | "down" | "slow" | "disk" | "files" | "bucket" | "backup" | "no_backup" | "certificate" | "mail" | "bug" | "directory" | "app" | "dns" | "job" | "upgrade" | "settings" | "unanswered" | "on_call" | "lost_writes" | "rotation"} ProblemKind
  */
 
 /**
@@ -2250,6 +2274,13 @@
 
 /**
  * @typedef {"day" | "week" | "month" | "year"} RepeatUnit
+ */
+
+/**
+ * @typedef {{
+ *   handles: Array<string>,
+ *   password?: string | null,
+ * }} Resumption
  */
 
 /**
@@ -2604,6 +2635,7 @@
 /**
  * @typedef {Invitation & {
  *   opened?: Array<OpenedAccount> | null,
+ *   tokens: Array<SuspendedToken>,
  * }} StolenReset
  */
 
@@ -2633,6 +2665,45 @@
  *   status?: string | null,
  *   stopped_by?: string | null,
  * }} Stream
+ */
+
+/**
+ * @typedef {{
+ *   admin: boolean,
+ *   app: boolean,
+ *   display_name?: string | null,
+ *   handle: string,
+ *   inactive: boolean,
+ *   reasons: Array<SuspensionReason>,
+ *   until?: Instant | null,
+ *   waiting?: WaitingPerson | null,
+ * }} SuspendedAccount
+ */
+
+/**
+ * @typedef {{
+ *   channel?: string | null,
+ *   id: Id,
+ *   kind: string,
+ *   name?: string | null,
+ *   reason: SuspensionReason,
+ *   user: string,
+ * }} SuspendedToken
+ */
+
+/**
+ * @typedef {{
+ *   accounts: Array<SuspendedAccount>,
+ *   tokens: Array<SuspendedToken>,
+ *   unconfirmed: Array<string>,
+ * }} SuspensionList
+ */
+
+/**
+ * @typedef {{
+ *   kind: string,
+ *   user?: string | null,
+ * }} SuspensionReason
  */
 
 /**
@@ -2700,6 +2771,13 @@
  *   offer: string,
  *   server: string,
  * }} TestOffer
+ */
+
+/**
+ * @typedef {{
+ *   password?: string | null,
+ *   since?: string | null,
+ * }} Theft
  */
 
 /**
@@ -2880,6 +2958,14 @@
  *   stall_ms?: number | null,
  *   view: number,
  * }} ViewChangeSummary
+ */
+
+/**
+ * @typedef {{
+ *   email?: string | null,
+ *   name?: string | null,
+ *   source: string,
+ * }} WaitingPerson
  */
 
 /**
