@@ -32,6 +32,18 @@ fn sync_directory(_: &Path) -> Result<(), TableError> {
     Ok(())
 }
 
+/// This target has no full disk, so it needs no reserve.
+mod reserve {
+    use std::fs::File;
+    use std::ops::Range;
+
+    pub struct Reserve;
+
+    impl Reserve {
+        pub fn allocate(&self, _: &File, _: Range<u64>) {}
+    }
+}
+
 fn batch(bytes: &mut Unstructured<'_>, number: u64, to: &mut Vec<u8>) -> arbitrary::Result<()> {
     let count: u32 = bytes.int_in_range(0..=3)?;
     let mut items = Vec::new();
@@ -82,7 +94,7 @@ fn change(bytes: &mut Unstructured<'_>, journal: &mut Vec<u8>) -> arbitrary::Res
 
 fn check(folder: &Path, newest: &str, before: &[u8], is_whole: bool) {
     let path = folder.join(newest);
-    let is_torn = match journal::renew(folder) {
+    let is_torn = match journal::renew(folder, &reserve::Reserve) {
         Ok(is_torn) => is_torn,
         Err(TableError::Damaged { .. }) if !is_whole => return,
         Err(error) => panic!("{error}"),
@@ -97,7 +109,7 @@ fn check(folder: &Path, newest: &str, before: &[u8], is_whole: bool) {
     if is_whole {
         assert!(!is_torn && after == before, "what was whole is not whole any more");
     }
-    assert_eq!(journal::renew(folder), Ok(false));
+    assert_eq!(journal::renew(folder, &reserve::Reserve), Ok(false));
     assert_eq!(fs::read(&path).expect("it is there"), after);
 }
 
