@@ -34,7 +34,7 @@ pub async fn reset(operator: &Operator, handle: &str, is_mailed: bool) -> Result
 }
 
 /// The link is shown only once, so a failure here must not fail the command.
-async fn suspended_lines(operator: &Operator, user: &UserName, answer: &mut Value) -> Vec<String> {
+async fn suspended_lines(operator: &Operator, user: &UserName, since: Timestamp, answer: &mut Value) -> Vec<String> {
     match operator.service().suspended_for_theft(user).await {
         Ok(Some(all)) => {
             answer["opened"] = all.accounts.iter().map(|one| one.account.user.as_str()).collect();
@@ -49,9 +49,17 @@ async fn suspended_lines(operator: &Operator, user: &UserName, answer: &mut Valu
             }
             lines
         }
-        Ok(None) => vec![format!(
-            "Nothing else is suspended, because the upgrade is unfinished. Disable the accounts that {user} has opened"
-        )],
+        Ok(None) => {
+            let mut line = format!(
+                "Nothing else is suspended, because the upgrade is unfinished. Disable the accounts that {user} has opened"
+            );
+            if let Ok(opened) = operator.service().opened_by(user, since).await {
+                let names = Vec::from_iter(opened.iter().map(|account| account.user.as_str()));
+                line += &format!(": {}", if names.is_empty() { "none".to_owned() } else { names.join(", ") });
+                answer["opened"] = json!(names);
+            }
+            vec![line]
+        }
         Err(failure) => {
             let failure = CommandError::from(failure);
             vec![format!("`lockstep user bring-back` lists what is suspended. That has failed just now: {failure}")]
@@ -85,7 +93,7 @@ pub async fn reset_stolen(
         format!("See what the thief has done: lockstep audit --user {user}"),
     ];
     lines.extend(leaving.ends_join_link.then(|| "The team's join link has ended".to_owned()));
-    lines.extend(suspended_lines(operator, user, &mut answer).await);
+    lines.extend(suspended_lines(operator, user, since, &mut answer).await);
 
     let mut ended = json!(Removal::from(&*leaving));
     answer["secrets"] = ended["secrets"].clone();

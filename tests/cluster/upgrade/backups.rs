@@ -80,7 +80,7 @@ fn in_an_unfinished_upgrade_only_an_admin_brings_a_reactivated_or_removed_person
         operate(cluster, command).is(0, &[]);
     }
     operate(cluster, "user bring-back yan").is(0, &["yan sets a password"]);
-    operate(cluster, "user reset yan --stolen").is(0, &["the upgrade is unfinished"]);
+    operate(cluster, "user reset yan --stolen").is(0, &["the upgrade is unfinished", "has opened: none"]);
 }
 
 #[test]

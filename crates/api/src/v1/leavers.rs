@@ -6,9 +6,8 @@ use super::invitations::{Invitation, Mailing, invite};
 use super::suspensions::TokenJson;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
-    ChangePager, CreatePasswordLink, Invalid, KnownSecret, Label, Leaving, PagerChange, Proof, ReadHasOnCall,
-    ReadLeaving, ReadTokens, ResetStolen, ResetStolenSince, RevokeToken, SuspendedAccount, TokenHash, TokenKind,
-    UnblockUser, UserName,
+    Account, ChangePager, CreatePasswordLink, Invalid, KnownSecret, Label, Leaving, PagerChange, Proof, ReadHasOnCall,
+    ReadLeaving, ReadTokens, ResetStolen, ResetStolenSince, RevokeToken, TokenHash, TokenKind, UnblockUser, UserName,
 };
 use lockstep_gateway::actions::passwords::confirm_admin;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
@@ -205,8 +204,8 @@ struct OpenedAccount {
     admin: bool,
 }
 
-impl From<&SuspendedAccount> for OpenedAccount {
-    fn from(SuspendedAccount { account, .. }: &SuspendedAccount) -> Self {
+impl From<&Account> for OpenedAccount {
+    fn from(account: &Account) -> Self {
         Self { handle: account.user.to_string(), admin: account.is_admin }
     }
 }
@@ -228,9 +227,11 @@ impl JsonBody for Theft {
 pub(super) struct StolenReset {
     #[serde(flatten)]
     invitation: Invitation,
-    /// The accounts and apps that are suspended because the thief may hold them. Null if the list could not be read.
+    /// The accounts and apps that the thief may hold. Null if the list could not be read.
     opened: Option<Vec<OpenedAccount>>,
-    /// The webhooks and tokens of other accounts that are suspended for the same reason.
+    /// Whether those are suspended. Until `lockstep upgrade`, they stay active, so remove or reset them.
+    suspended: bool,
+    /// The webhooks and tokens of other accounts that are suspended because the thief may know them.
     tokens: Vec<TokenJson>,
 }
 
@@ -252,16 +253,21 @@ impl Endpoint for ResetStolenUser {
         let service = &context.api.service;
         let invited = (user, Mailing { is_wanted: false, address: None });
         let link = |link: TokenHash| CreatePasswordLink { user: user.clone(), link: link.into() };
-        let invitation = if service.has_suspensions().await? {
+        let suspended = service.has_suspensions().await?;
+        let invitation = if suspended {
             invite(context, invited, |hash| ResetStolenSince { link: link(hash).into(), since }).await?
         } else {
             invite(context, invited, |hash| ResetStolen(link(hash))).await?
         };
 
         // The link is shown only once, so a failure from here on must not fail the request.
-        let suspended = service.suspended_for_theft(user).await.ok().flatten();
-        let opened = suspended.as_ref().map(|all| all.accounts.iter().map(OpenedAccount::from).collect());
-        let tokens = suspended.iter().flat_map(|all| &all.tokens).map(TokenJson::from).collect();
-        Reply::of(&StolenReset { invitation, opened, tokens })
+        let found = service.suspended_for_theft(user).await;
+        let opened = match &found {
+            Ok(Some(all)) => Some(all.accounts.iter().map(|one| OpenedAccount::from(&one.account)).collect()),
+            Ok(None) => service.opened_by(user, since).await.ok().map(|all| all.iter().map(Into::into).collect()),
+            Err(_) => None,
+        };
+        let tokens = found.iter().flatten().flat_map(|all| &all.tokens).map(TokenJson::from).collect();
+        Reply::of(&StolenReset { invitation, opened, suspended, tokens })
     }
 }

@@ -3,16 +3,18 @@
 use super::EmptyBefore;
 use crate::error::ServiceError;
 use crate::service::ClientService;
+use crate::service::audit::Filter;
 use crate::service::vault::Vaulted;
 use crate::upkeep::findings::KnownFindings;
 use crate::upkeep::findings::record::OldProblems;
 use crate::upkeep::risks::RiskFacts;
 use crate::upkeep::rotation::Rotation;
 use lockstep_chat::{
-    By, ChangePeople, Listing, PersonChange, ReadAccessDigest, ReadLacksAccounts, ReadListings, ReadNamesakes,
-    ReadSuspensions, ReadWithheld, SuspendedAccount, SuspensionReason, Suspensions, UnblockUser, UserName,
+    Account, By, ChangePeople, Listing, PersonChange, ReadAccessDigest, ReadLacksAccounts, ReadListings, ReadNamesakes,
+    ReadSuspensions, ReadWithheld, SuspendedAccount, SuspensionReason, Suspensions, Timestamp, UnblockUser, UserName,
 };
 use lockstep_protocol::operation::OperationError;
+use std::collections::BTreeSet;
 
 /// Version 13 serves all clients without accounts.
 impl EmptyBefore for ReadLacksAccounts {}
@@ -49,6 +51,23 @@ impl ClientService {
             }));
         }
         Ok(Suspensions { accounts, ..Suspensions::default() })
+    }
+
+    /// The active accounts that a thief may hold. Version 13 cannot suspend them, so the admin must learn their names.
+    pub async fn opened_by(&self, stolen: &UserName, since: Timestamp) -> Result<Vec<Account>, ServiceError> {
+        let types = ["user_added", "admin_made", "link_created"].map(str::to_owned).to_vec();
+        let filter = Filter { user: Some(stolen.clone()), types, since: Some(since), until: None };
+        let found = filter.find(None, usize::MAX, usize::MAX, async |page| self.read_as_operator(page).await).await?;
+
+        let mut named = BTreeSet::from_iter(found.entries.iter().filter_map(|entry| entry.change.user()));
+        named.remove(stolen); // The filter also admits the entries about this user, which others have made.
+        named.remove(&UserName::webhook()); // The team's first webhook adds it.
+
+        let mut opened = Vec::new();
+        for user in named {
+            opened.extend(self.account(user).await?.filter(|account| !account.is_disabled));
+        }
+        Ok(opened)
     }
 
     async fn listing_of(&self, user: &UserName) -> Result<Option<Listing>, ServiceError> {

@@ -2635,6 +2635,7 @@
 /**
  * @typedef {Invitation & {
  *   opened?: Array<OpenedAccount> | null,
+ *   suspended: boolean,
  *   tokens: Array<SuspendedToken>,
  * }} StolenReset
  */

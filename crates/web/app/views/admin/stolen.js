@@ -21,12 +21,15 @@ const openedRow = ({ handle, admin }) =>
     : ending("person", nameOf(handle), `@${handle}`);
 
 /** @param {StolenReset} reset */
-function suspendedList({ handle, opened, tokens }) {
+function suspendedList({ handle, opened, suspended, tokens }) {
   if (opened?.length === 0 && !tokens.length) return null;
 
   const name = nameOf(handle);
-  const text = opened
+  const advice = suspended
     ? t("These are suspended. Under “People”, you can bring back those that you trust, with new credentials.")
+    : t("Remove or reset each account that you do not trust.");
+  const text = opened
+    ? advice
     : t("The list could not be read. Look in the audit log for the people whom {name} has added or changed.", { name });
   const rows = [
     ...opened?.map(openedRow) ?? [],
