@@ -147,8 +147,8 @@ impl Reference {
         let verdicts = store::validate(&self.store_at(now), std::slice::from_ref(operation), &Hints::default())
             .map_err(damaged)?;
         let is_valid = matches!(verdicts[..], [Verdict::Valid(..)]);
-        let model = self.team.as_ref().filter(|_| !is_unknown_timer(&operation.action));
-        let agrees = model.is_none_or(|team| team.accepts(operation, now) == is_valid);
+        let agrees = is_unknown_timer(&operation.action)
+            || self.team.as_ref().is_none_or(|team| team.accepts(operation, now) == is_valid);
         require(agrees, Invariant::WrongAnswer, || format!("against the model, {operation:?} gets {verdicts:?}"))?;
         Ok(is_valid)
     }

@@ -7,12 +7,14 @@ use super::suspensions::TokenJson;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
     Account, ChangePager, CreatePasswordLink, Invalid, KnownSecret, Label, Leaving, PagerChange, Proof, ReadHasOnCall,
-    ReadLeaving, ReadTokens, ResetStolen, ResetStolenSince, RevokeToken, TokenHash, TokenKind, UnblockUser, UserName,
+    ReadLeaving, ReadTokens, ResetStolen, ResetStolenSince, RevokeToken, Timestamp, TokenHash, TokenKind, UnblockUser,
+    UserName,
 };
 use lockstep_gateway::actions::passwords::confirm_admin;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::Code;
 use lockstep_gateway::json::{Id, Instant};
+use lockstep_gateway::service::ClientService;
 use lockstep_gateway::service::suspensions::start_of_theft;
 use lockstep_parse::instants;
 use serde::{Deserialize, Serialize};
@@ -260,14 +262,22 @@ impl Endpoint for ResetStolenUser {
             invite(context, invited, |hash| ResetStolen(link(hash))).await?
         };
 
-        // The link is shown only once, so a failure from here on must not fail the request.
-        let found = service.suspended_for_theft(user).await;
-        let opened = match &found {
-            Ok(Some(all)) => Some(all.accounts.iter().map(|one| OpenedAccount::from(&one.account)).collect()),
-            Ok(None) => service.opened_by(user, since).await.ok().map(|all| all.iter().map(Into::into).collect()),
-            Err(_) => None,
-        };
-        let tokens = found.iter().flatten().flat_map(|all| &all.tokens).map(TokenJson::from).collect();
+        let (opened, tokens) = held_by_thief(service, user, since).await;
         Reply::of(&StolenReset { invitation, opened, suspended, tokens })
     }
+}
+
+/// The link is shown only once, so a failure here must not fail the request.
+async fn held_by_thief(
+    service: &ClientService,
+    user: &UserName,
+    since: Timestamp,
+) -> (Option<Vec<OpenedAccount>>, Vec<TokenJson>) {
+    let found = service.suspended_for_theft(user).await;
+    let opened = match &found {
+        Ok(Some(all)) => Some(all.accounts.iter().map(|one| OpenedAccount::from(&one.account)).collect()),
+        Ok(None) => service.opened_by(user, since).await.ok().map(|all| all.iter().map(Into::into).collect()),
+        Err(_) => None,
+    };
+    (opened, found.iter().flatten().flat_map(|all| &all.tokens).map(TokenJson::from).collect())
 }
