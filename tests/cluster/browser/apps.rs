@@ -66,7 +66,7 @@ fn a_bolt_app_works_over_socket_mode_and_over_http() {
     open(&mut bob, &cluster, "/c/general");
     open(&mut ada.browser, &cluster, "/admin/apps");
     let variables = an_admin_pastes_the_manifest(&mut ada);
-    an_admin_keeps_guests_from_the_app(&mut ada.browser);
+    an_admin_lets_guests_use_the_app(&mut ada.browser);
 
     let app = start_app(&cluster, &variables, None);
     sees(&mut ada.browser, "[data-testid=app-state]", "Connected");
@@ -121,12 +121,12 @@ fn an_admin_pastes_the_manifest(ada: &mut Audit) -> String {
 }
 
 /// The page still remembers the password.
-fn an_admin_keeps_guests_from_the_app(ada: &mut Browser) {
+fn an_admin_lets_guests_use_the_app(ada: &mut Browser) {
     ada.click(button("App actions"));
-    ada.click(button("Keep guests from the app"));
-    let refuses =
-        "return fetch('/v1/apps').then((answer) => answer.json()).then(({ apps }) => apps[0].guests === false)";
-    ada.until("the app refuses guests", refuses);
+    ada.click(button("Let guests use the app"));
+    let admits =
+        "return fetch('/v1/apps').then((answer) => answer.json()).then(({ apps }) => apps[0].guests !== false)";
+    ada.until("the app admits guests", admits);
 }
 
 fn shortcuts_reach_the_app(ada: &mut Audit) {
