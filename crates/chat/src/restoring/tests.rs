@@ -43,7 +43,7 @@ fn a_new_channel_outlasts_a_restore_only_if_a_program_posts_to_it() {
     }
     let attribute = AccountAttribute::Kind(Some(AccountKind::Bot)).into();
     cluster.operate(SetAccountAttribute { user: user("eve"), attribute });
-    cluster.by("bob", AddMember { channel: channel("deploys"), member: user("eve") }).expect("added");
+    cluster.by("eve", AddMember { channel: channel("deploys"), member: user("eve") }).expect("added");
     let kind = TokenKind::Webhook { channel: channel("builds") }.into();
     cluster.operate(CreateToken { user: user("bob"), token: token(21).into(), kind });
     cluster.restore(&backup);
