@@ -1,6 +1,6 @@
 //! Fuzzes the body of a post. The first byte picks the `Content-Type`.
 //!
-//! A JSON object with one valid `text` is posted unchanged, under every `Content-Type`. Any other body is posted as
+//! A JSON object with only a valid `text` is posted unchanged, under every `Content-Type`. Any other body is posted as
 //! text, or refused with an error code. A refused request never reaches the cluster.
 
 #![no_main]
@@ -57,8 +57,8 @@ fuzz_target!(|data: &[u8]| {
         (Some(_), None) => assert!(object.is_none(), "no text became {reply:?}"),
         (None, None) => {}
         (None, Some(text)) => {
-            // The only valid reason is a duplicate key, which the JSON parser above does not report.
-            let once = serde_json::to_vec(&object).expect("it encodes");
+            // The only valid reasons are an unknown field, and a duplicate key, which the parser above does not report.
+            let once = serde_json::to_vec(&serde_json::json!({ "text": text })).expect("it encodes");
             assert_eq!(posted(&post(KINDS[0], &once)), Some(text));
         }
     }
