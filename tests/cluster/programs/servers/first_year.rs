@@ -111,7 +111,8 @@ fn a_failed_backup_is_told_and_two_commands_bring_three_lost_machines_back() {
         servers.into_iter().for_each(Server::kill);
         run("find /var/lib/{1,2,3} -mindepth 1 -delete").is(0, &[]);
         let answers = format!("echo {SECRET}; grep AGE-SECRET key");
-        run(&format!("({answers}) | on 2 {}", printed(BACKUP, "lockstep restore"))).is(0, &["has everything"]);
+        // The access record follows a backup by some seconds. Without it, the restore asks.
+        run(&format!("({answers}) | on 2 {} --yes", printed(BACKUP, "lockstep restore"))).is(0, &["has everything"]);
         run(&format!("on 2 {}", printed(BACKUP, "lockstep service install")))
             .is(0, &["Lockstep serves at https://chat.example.com"]);
         run(&call(2, "/v1/users")).is(0, &["bob"]);
