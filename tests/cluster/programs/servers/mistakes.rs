@@ -65,7 +65,7 @@ fn the_manual_removes_the_one_of_two_machines_that_has_the_witness() {
         let (_, recipe) = include_str!("../../../../docs/run/join.md").split_once("\n## Remove").expect("the section");
         for line in recipe.lines().filter_map(|line| line.strip_prefix("    sudo ")) {
             if line.starts_with("systemctl") {
-                servers.remove(leaves - 1).stop();
+                assert_eq!(servers.remove(leaves - 1).exit_code(), Some(71), "a removed server ends by itself");
             } else {
                 run(&format!("on {stays} {}", line.replace("0.2", &format!("0.{leaves} --yes")))).is(0, &[]);
             }

@@ -85,7 +85,7 @@ fn the_service_prints_the_link_backs_up_and_is_restored_as_the_manual_says() {
         for line in recipe.expect("the section").lines().filter_map(|line| line.strip_prefix("    sudo ")) {
             run(&format!("on 1 {line}")).is(0, &[]);
         }
-        assert!(!run("on 1 lockstep user list").is(0, &["admin"]).contains("later"));
+        run("on 1 lockstep user list").is(0, &["admin", "later"]); // A restore does not rewind access.
         until(&curl(1, "/readyz"), "HTTP/1.1 200");
 
         run("on 1 lockstep restore monday.backup --replace").is(1, &["stop it first"]);
