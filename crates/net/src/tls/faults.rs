@@ -48,7 +48,8 @@ pub fn of_certificate(error: &Error) -> String {
         // All authorities of `lockstep init` have the same name, so only the signature tells them apart.
         CertificateError::UnknownIssuer | CertificateError::BadSignature => {
             "the certificate is not signed by an authority in `cluster.tls_authority`. All processes need \
-             certificates of one authority"
+             certificates of one authority. A machine that was removed from its cluster must join again with an \
+             empty folder"
                 .to_owned()
         }
         CertificateError::NotValidForName | CertificateError::NotValidForNameContext { .. } => {
