@@ -26,6 +26,7 @@ use lockstep_jobs::push::PushJob;
 use lockstep_jobs::retention::RetentionJob;
 use lockstep_jobs::risks::RisksJob;
 use lockstep_jobs::settings::SettingsJob;
+use lockstep_jobs::single_sign_on::SingleSignOnJob;
 use lockstep_jobs::timers::TimersJob;
 use lockstep_net::acceptor::tls::Tls;
 use lockstep_net::forms::public_name;
@@ -55,6 +56,7 @@ fn all() -> Vec<Listed> {
         listed(|_| Some(RetentionJob::default())),
         listed(|_| Some(RingsJob)),
         listed(|_| Some(SettingsJob)),
+        listed(|_| Some(SingleSignOnJob)),
         listed(|_| Some(TimersJob::default())),
     ]
 }

@@ -51,6 +51,7 @@ pub use crate::reads::*;
 pub use crate::request::reach::Granted;
 pub use crate::search::Term;
 pub use crate::sidebar::{Section, Sidebar};
+pub use crate::sign_in::checks::{Confirmation, ProviderVerdict, RefreshToken};
 pub use crate::sign_in::factor::{Factor, FactorChange, FactorSecret};
 pub use crate::sign_in::identity::{SubjectHash, Visitor};
 pub use crate::sign_in::rules::{Provider, SignInRules};

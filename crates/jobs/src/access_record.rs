@@ -11,7 +11,7 @@ use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
 use lockstep_gateway::service::{ClientService, operator};
 use lockstep_gateway::state::ClientApi;
 use lockstep_gateway::upkeep::Stored;
-use lockstep_gateway::upkeep::backups::{Backups, RecordedAccess};
+use lockstep_gateway::upkeep::backups::{Backups, RecordedAccess, seconds};
 use lockstep_gateway::upkeep::settings::{BackupPlan, TeamSettings};
 use lockstep_repository::{Catalog, Error, Repository};
 use std::time::{Duration, Instant};
@@ -53,8 +53,7 @@ impl Job for AccessRecordJob {
         let service = &turn.api.service;
         let Some(record) = read_record(service, access).await? else { return Ok(()) };
 
-        let at_s = (access.at.0 / 1_000_000).cast_signed();
-        let written = repository.put_access(&catalog, &plan.key, at_s, record).await;
+        let written = repository.put_access(&catalog, &plan.key, seconds(access.at), record).await;
         written.map_err(|cause| JobError::Failed(format!("no access record reaches {}: {cause}", plan.place)))?;
 
         service.change_vault(|backups: &mut Backups| backups.access = Some(access)).await?;

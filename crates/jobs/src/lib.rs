@@ -22,4 +22,5 @@ pub mod retention;
 mod retries;
 pub mod risks;
 pub mod settings;
+pub mod single_sign_on;
 pub mod timers;

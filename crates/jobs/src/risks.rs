@@ -48,7 +48,7 @@ impl Job for RisksJob {
                 Some(place) => record.own_disks.insert(turn.gateway.to_string(), place.clone()),
                 None => record.own_disks.remove(turn.gateway.as_str()),
             };
-            survey.add_to(record, turn.gateway.as_str(), service.session_limits().lifetime_hours);
+            survey.add_to(record);
             survey.findings(&stored, record)
         };
         let risks = service.change_vault(follow).await?;

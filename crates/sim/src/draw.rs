@@ -337,4 +337,5 @@ draws! { d;
     },
     AwaitConfirmation { visitor: d.visitor_with_a_leavers_address()?.into() },
     ConfirmPerson { user: d.person_of_a_wrong_run()?, is_same_person: d.bool() },
+    RecordProviderVerdict = d.provider_verdict()?,
 }

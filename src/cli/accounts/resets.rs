@@ -10,7 +10,8 @@ use crate::cli::common::operator::Operator;
 use lockstep_api::v1::leavers::Removal;
 use lockstep_api::v1::suspensions::SuspensionList;
 use lockstep_chat::{
-    Account, Action, CreatePasswordLink, ReadLeaving, ReadTokens, ResetStolen, ResetStolenSince, Timestamp, UserName,
+    Account, Action, CreatePasswordLink, ReadLeaving, ReadTokens, ResetStolen, ResetStolenSince, Suspensions,
+    Timestamp, UserName,
 };
 use lockstep_console::output::complain;
 use lockstep_gateway::service::suspensions::start_of_theft;
@@ -33,38 +34,22 @@ pub async fn reset(operator: &Operator, handle: &str, is_mailed: bool) -> Result
     Ok(link.finish(operator, is_mailed).await)
 }
 
-/// The link is shown only once, so a failure here must not fail the command.
-async fn suspended_lines(operator: &Operator, user: &UserName, since: Timestamp, answer: &mut Value) -> Vec<String> {
-    match operator.service().suspended_for_theft(user).await {
-        Ok(Some(all)) => {
-            answer["opened"] = all.accounts.iter().map(|one| one.account.user.as_str()).collect();
-            answer["tokens"] = json!(SuspensionList::from(&all))["tokens"].take();
-
-            let mut lines = suspensions::lines(&all);
-            if !lines.is_empty() {
-                lines.insert(
-                    0,
-                    "The thief may hold these, so they are suspended until you bring them back or replace them:".into(),
-                );
-            }
-            lines
-        }
-        Ok(None) => {
-            let mut line = format!(
-                "Nothing else is suspended, because the upgrade is unfinished. Disable the accounts that {user} has opened"
-            );
-            if let Ok(opened) = operator.service().opened_by(user, since).await {
-                let names = Vec::from_iter(opened.iter().map(|account| account.user.as_str()));
-                line += &format!(": {}", if names.is_empty() { "none".to_owned() } else { names.join(", ") });
-                answer["opened"] = json!(names);
-            }
-            vec![line]
-        }
-        Err(failure) => {
-            let failure = CommandError::from(failure);
-            vec![format!("`lockstep user bring-back` lists what is suspended. That has failed just now: {failure}")]
-        }
+/// Names what the thief may hold.
+fn held_lines(user: &UserName, held: &Suspensions, is_suspended: bool) -> Vec<String> {
+    if !is_suspended {
+        let names = Vec::from_iter(held.accounts.iter().map(|one| one.account.user.as_str()));
+        return vec![format!(
+            "Nothing else is suspended, because the upgrade is unfinished. Disable the accounts that {user} has opened: {}",
+            if names.is_empty() { "none".to_owned() } else { names.join(", ") }
+        )];
     }
+
+    let mut lines = suspensions::lines(held);
+    if !lines.is_empty() {
+        let head = "The thief may hold these, so they are suspended until you bring them back or replace them:";
+        lines.insert(0, head.to_owned());
+    }
+    lines
 }
 
 pub async fn reset_stolen(
@@ -93,7 +78,19 @@ pub async fn reset_stolen(
         format!("See what the thief has done: lockstep audit --user {user}"),
     ];
     lines.extend(leaving.ends_join_link.then(|| "The team's join link has ended".to_owned()));
-    lines.extend(suspended_lines(operator, user, since, &mut answer).await);
+
+    // The link is shown only once, so a failure here must not fail the command.
+    match operator.service().held_by_thief(user, since).await {
+        Ok(held) => {
+            answer["opened"] = held.accounts.iter().map(|one| one.account.user.as_str()).collect();
+            answer["tokens"] = json!(SuspensionList::from(&held))["tokens"].take();
+            lines.extend(held_lines(user, &held, has_suspensions));
+        }
+        Err(failure) => lines.push(format!(
+            "`lockstep user bring-back` lists what is suspended. That has failed just now: {}",
+            CommandError::from(failure)
+        )),
+    }
 
     let mut ended = json!(Removal::from(&*leaving));
     answer["secrets"] = ended["secrets"].clone();

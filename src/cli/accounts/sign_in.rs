@@ -10,13 +10,13 @@ use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::safe;
 use clap::{Args, Subcommand};
 use lockstep_api::v1::sign_in::sign_in_rules::RulesJson;
-use lockstep_api::v1::sign_in::single_sign_on::{CALLBACK, discover};
 use lockstep_chat::{
     ChangeSignIn, Concealed, Label, PasswordUse, Provider, ReadPasskeys, ReadSignIn, SignInRules, Source,
 };
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;
 use lockstep_gateway::provisioning;
+use lockstep_gateway::service::single_sign_on::{CALLBACK, discover};
 use lockstep_gateway::upkeep::directory::{Directory, SignOnOptions};
 use lockstep_outgoing::openid::issuer_url;
 use lockstep_parse::names;

@@ -9,6 +9,7 @@ use lockstep_chat::restoring::AccessRecord;
 use lockstep_chat::{Manifest, PIECE_BYTES, Packed, Piece};
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;
+use lockstep_gateway::upkeep::backups::seconds;
 use lockstep_outgoing::Secret;
 use lockstep_outgoing::bucket::{Bucket, BucketAddress, BucketSettings};
 use lockstep_outgoing::http::Policy;
@@ -34,11 +35,6 @@ pub fn parts_of(manifest: &Manifest) -> Vec<(String, Vec<Piece>)> {
         .enumerate()
         .map(|(number, part)| (format!("{name} {number}"), part.to_vec()))
         .collect()
-}
-
-/// A repository counts time in seconds since 1970.
-pub fn seconds(at: Timestamp) -> i64 {
-    (at.0 / 1_000_000).try_into().unwrap_or(i64::MAX)
 }
 
 /// Whether an argument names a repository, and not a file.
@@ -124,8 +120,6 @@ pub struct Opened {
     name: BackupName,
     /// The last backups of the other histories at its address.
     rivals: Vec<BackupName>,
-    /// No other series has a backup that `--at` matches.
-    is_only_match: bool,
     /// For errors.
     title: PathBuf,
     skips_damage: bool,
@@ -134,9 +128,10 @@ pub struct Opened {
 impl Opening {
     /// Refuses to choose between rival histories. The newest backup may be that of a trial restore.
     pub async fn open_for_restore(&self, address: &Path, outgoing: &ProxyFlags) -> Result<Opened, CommandError> {
-        let opened = self.open(address, outgoing).await?;
-        if opened.rivals.is_empty() || opened.is_only_match {
-            opened.warn_of_rivals();
+        let (opened, all) = self.open(address, outgoing).await?;
+        let is_only_match = all.iter().all(|other| other.series == opened.name.series || !self.matches(other));
+        if opened.rivals.is_empty() || is_only_match {
+            opened.inspect().await?;
             return Ok(opened);
         }
 
@@ -148,7 +143,8 @@ impl Opening {
         )))
     }
 
-    async fn open(&self, address: &Path, outgoing: &ProxyFlags) -> Result<Opened, CommandError> {
+    /// Also returns all backups at the address.
+    async fn open(&self, address: &Path, outgoing: &ProxyFlags) -> Result<(Opened, Vec<BackupName>), CommandError> {
         let authorities =
             self.trust.as_deref().map(lockstep_net::tls::certificates).transpose().map_err(CommandError::new)?;
         let policy = Policy::new(Vec::new(), authorities.unwrap_or_default()).through(outgoing.proxy()?);
@@ -165,12 +161,7 @@ impl Opening {
             opened => opened.map_err(with_damage_hint)?,
         };
         let rivals = reader.other_histories(&all).await?.into_iter().cloned().collect();
-        let skips_damage = self.skip_damaged_files;
-        if !skips_damage {
-            reader.require_all().await.map_err(with_damage_hint)?;
-        }
-        let is_only_match = all.iter().all(|other| other.series == name.series || !self.matches(other));
-        Ok(Opened { skips_damage, rivals, is_only_match, ..Opened::new(reader, &name, &place) })
+        Ok((Opened { skips_damage: self.skip_damaged_files, rivals, ..Opened::new(reader, &name, &place) }, all))
     }
 
     /// Without `--at`, every backup matches.
@@ -224,10 +215,15 @@ fn with_damage_hint(error: Error) -> CommandError {
 impl Opened {
     pub fn new(reader: Reader, name: &BackupName, place: &Place) -> Self {
         let title = format!("the backup of {} in {place}", name.time).into();
-        Self { reader, name: name.clone(), rivals: Vec::new(), is_only_match: true, title, skips_damage: false }
+        Self { reader, name: name.clone(), rivals: Vec::new(), title, skips_damage: false }
     }
 
-    fn warn_of_rivals(&self) {
+    /// Finds missing objects before the long download, and warns of rival histories.
+    async fn inspect(&self) -> Result<(), CommandError> {
+        if !self.skips_damage {
+            self.reader.require_all().await.map_err(with_damage_hint)?;
+        }
+
         for other in &self.rivals {
             complain(format_args!(
                 "lockstep: WARNING: the backup of {} may have writes that the chosen one, of {}, lacks. It ends \
@@ -235,6 +231,7 @@ impl Opened {
                 other.time, self.name.time
             ));
         }
+        Ok(())
     }
 
     /// The readable access records of this backup's history, the oldest first.
@@ -336,8 +333,8 @@ impl Opened {
 /// Decrypts all of one backup.
 pub fn check(address: &Path, opening: &Opening, outgoing: &ProxyFlags) -> Result<(Summary, u64), CommandError> {
     block_on(async {
-        let opened = opening.open(address, outgoing).await?;
-        opened.warn_of_rivals();
+        let (opened, _) = opening.open(address, outgoing).await?;
+        opened.inspect().await?;
         opened.access_records().await?;
         opened.check().await
     })

@@ -4,16 +4,13 @@ use crate::support::accounts::{Person, closed, operator};
 use crate::support::client_port::{self, PASSWORD, restart_with};
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, Plan, SMALL, TWO_GATEWAYS};
-use crate::support::peer_port::with_operator;
+use crate::support::peer_port::as_gateway;
 use crate::support::push_service::PushService;
-use lockstep::gateway::client_api;
 use lockstep_actors::wall_clock::now;
-use lockstep_outgoing::options::OutgoingOptions;
 use lockstep_parse::instants::DAY_US;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_settings::Settings;
 use serde_json::{Value, json};
-use std::sync::Arc;
 
 /// Adds the user eve, whose only session has a device. Returns her token, and the cookie of that session.
 fn eve_with_phone(cluster: &Cluster, service: &PushService) -> (String, String) {
@@ -32,11 +29,8 @@ fn review_after(cluster: &Cluster, days: u64, (idle, lifetime): (u64, u64)) {
     settings.sessions.idle_hours = idle * 24;
     settings.sessions.lifetime_hours = lifetime * 24;
 
-    with_operator(cluster, async |operator| {
-        let policy = settings.outgoing_policy().expect("a policy").into();
-        let outgoing = OutgoingOptions { policy, ..OutgoingOptions::default() };
-        let api = client_api(Arc::new(operator.gateway.clone()), &settings, outgoing);
-        lockstep_jobs::devices::review(&api, Timestamp(now().0 + days * DAY_US)).await.expect("a round");
+    as_gateway(cluster, &settings, async |api| {
+        lockstep_jobs::devices::review(api, Timestamp(now().0 + days * DAY_US)).await.expect("a round");
     });
 }
 

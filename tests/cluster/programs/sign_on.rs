@@ -6,6 +6,7 @@ mod authenticator;
 mod browsers;
 mod codes;
 mod glewlwyd;
+mod leavers;
 pub mod passkeys;
 pub(super) mod provider;
 mod tokens;

@@ -3,12 +3,17 @@
 use super::gate::{WIDE, eventually};
 use super::harness::Cluster;
 use lockstep::cli::Operator;
+use lockstep::gateway::client_api;
 use lockstep_actors::gateway::{ClientRequest, NodePort};
 use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::service::ClientService;
+use lockstep_gateway::state::ClientApi;
+use lockstep_outgoing::options::OutgoingOptions;
 use lockstep_protocol::ids::{Address, ViewNumber};
 use lockstep_protocol::operation::Answer;
 use lockstep_protocol::operator::{OperatorAnswer, OperatorRequest};
+use lockstep_settings::Settings;
+use std::sync::Arc;
 use std::thread;
 
 pub fn as_operator<T: Send>(
@@ -47,4 +52,17 @@ pub fn with_operator<T: Send>(cluster: &Cluster, work: impl AsyncFnOnce(&Operato
 
     // An async test has a runtime already, and runtimes do not nest.
     thread::scope(|scope| scope.spawn(|| actix_rt::System::new().block_on(run())).join()).expect("no panic")
+}
+
+/// Does a job's work in this process, so that a test can choose the time.
+pub fn as_gateway<T: Send>(
+    cluster: &Cluster,
+    settings: &Settings,
+    work: impl AsyncFnOnce(&ClientApi) -> T + Send,
+) -> T {
+    with_operator(cluster, async |operator| {
+        let policy = settings.outgoing_policy().expect("a policy").into();
+        let outgoing = OutgoingOptions { policy, ..OutgoingOptions::default() };
+        work(&client_api(Arc::new(operator.gateway.clone()), settings, outgoing)).await
+    })
 }

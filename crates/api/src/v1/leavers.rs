@@ -7,14 +7,12 @@ use super::suspensions::TokenJson;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
     Account, ChangePager, CreatePasswordLink, Invalid, KnownSecret, Label, Leaving, PagerChange, Proof, ReadHasOnCall,
-    ReadLeaving, ReadTokens, ResetStolen, ResetStolenSince, RevokeToken, Timestamp, TokenHash, TokenKind, UnblockUser,
-    UserName,
+    ReadLeaving, ReadTokens, ResetStolen, ResetStolenSince, RevokeToken, TokenHash, TokenKind, UnblockUser, UserName,
 };
 use lockstep_gateway::actions::passwords::confirm_admin;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::Code;
 use lockstep_gateway::json::{Id, Instant};
-use lockstep_gateway::service::ClientService;
 use lockstep_gateway::service::suspensions::start_of_theft;
 use lockstep_parse::instants;
 use serde::{Deserialize, Serialize};
@@ -262,22 +260,10 @@ impl Endpoint for ResetStolenUser {
             invite(context, invited, |hash| ResetStolen(link(hash))).await?
         };
 
-        let (opened, tokens) = held_by_thief(service, user, since).await;
+        // The link is shown only once, so a failure here must not fail the request.
+        let held = service.held_by_thief(user, since).await.ok();
+        let opened = held.as_ref().map(|all| all.accounts.iter().map(|one| (&one.account).into()).collect());
+        let tokens = held.iter().flat_map(|all| &all.tokens).map(TokenJson::from).collect();
         Reply::of(&StolenReset { invitation, opened, suspended, tokens })
     }
-}
-
-/// The link is shown only once, so a failure here must not fail the request.
-async fn held_by_thief(
-    service: &ClientService,
-    user: &UserName,
-    since: Timestamp,
-) -> (Option<Vec<OpenedAccount>>, Vec<TokenJson>) {
-    let found = service.suspended_for_theft(user).await;
-    let opened = match &found {
-        Ok(Some(all)) => Some(all.accounts.iter().map(|one| OpenedAccount::from(&one.account)).collect()),
-        Ok(None) => service.opened_by(user, since).await.ok().map(|all| all.iter().map(Into::into).collect()),
-        Err(_) => None,
-    };
-    (opened, found.iter().flatten().flat_map(|all| &all.tokens).map(TokenJson::from).collect())
 }

@@ -56,6 +56,7 @@ impl Endpoint for ChangePassword {
         Code::WrongPassword,
         Code::TooManyTries,
         Code::PasswordsOff,
+        Code::SsoNeeded,
         Code::CodeNeeded,
         Code::WrongCode,
         Code::SecondFactorNeeded,

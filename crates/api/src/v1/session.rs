@@ -197,6 +197,7 @@ impl Endpoint for SignIn {
         Code::WrongPassword,
         Code::TooManyTries,
         Code::PasswordsOff,
+        Code::SsoNeeded,
         Code::CodeNeeded,
         Code::WrongCode,
         Code::SecondFactorNeeded,

@@ -187,7 +187,7 @@ pub(crate) fn token(store: &Overlay<'_>, hash: &TokenHash) -> Result<Option<Toke
     store.read(&keys::token(hash))
 }
 
-fn working_or_suspended_token(store: &Overlay<'_>, hash: &TokenHash) -> Result<Option<Token>> {
+pub(crate) fn working_or_suspended_token(store: &Overlay<'_>, hash: &TokenHash) -> Result<Option<Token>> {
     match token(store, hash)? {
         Some(token) => Ok(Some(token)),
         None => Ok(suspension::token(store, hash)?.map(|suspended| suspended.token)),

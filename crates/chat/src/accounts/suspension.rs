@@ -11,6 +11,7 @@
 //! | `c`, user | nothing: an admin has confirmed that the account's email address identifies its owner |
 
 use crate::accounts::{self, Token};
+use crate::sign_in::checks;
 use crate::table::family::Family;
 use crate::table::keys::{self, compose, under};
 use crate::table::kv::Result;
@@ -44,7 +45,7 @@ pub(crate) struct Suspension {
 /// Stored: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum TokenCause {
-    /// The token's own account is suspended.
+    /// The token's own account is suspended, or paused until its next single sign-on.
     Account,
     /// The token can read messages, and this user, who has seen its secret, is suspended or removed.
     Maker(UserName),
@@ -123,7 +124,9 @@ fn cause_of(store: &Overlay<'_>, token: &Token) -> Result<Option<TokenCause>> {
     {
         return Ok(Some(TokenCause::Maker(maker)));
     }
-    Ok(exists(store, &token.user)?.then_some(TokenCause::Account))
+
+    let is_paused = token.kind.acts_as_person() && checks::is_paused(store, &token.user)?;
+    Ok((is_paused || exists(store, &token.user)?).then_some(TokenCause::Account))
 }
 
 /// Suspends or resumes a token, as its causes demand. `stolen` adds the cause of a theft.

@@ -65,6 +65,7 @@ pub use crate::reactions::ops::*;
 pub use crate::request::operation::Done;
 pub use crate::retention::ops::*;
 pub use crate::sidebar::SaveSidebar;
+pub use crate::sign_in::checks::RecordProviderVerdict;
 pub use crate::sign_in::factor::ChangeFactor;
 pub use crate::sign_in::identity::SignOn;
 pub use crate::sign_in::rules::ChangeSignIn;
@@ -395,6 +396,7 @@ operations! {
     ResetStolenSince since 14 rule own_password_if_active effect follow_theft,
     AwaitConfirmation since 14,
     ConfirmPerson since 14,
+    RecordProviderVerdict since 14,
 }
 
 impl Action {

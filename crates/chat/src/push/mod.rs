@@ -67,7 +67,7 @@ pub(crate) fn devices(store: &Overlay<'_>, user: &UserName) -> Result<Vec<Device
 
 pub(crate) fn token_of(store: &Overlay<'_>, user: &UserName, device: &Device) -> Result<Option<Token>> {
     let Some(id) = device.subscribed.token else { return Ok(None) };
-    store.read(&keys::token_of(user, id))?.map_or(Ok(None), |hash| accounts::token(store, &hash))
+    store.read(&keys::token_of(user, id))?.map_or(Ok(None), |hash| accounts::working_or_suspended_token(store, &hash))
 }
 
 pub(crate) fn put(store: &mut Overlay<'_>, user: &UserName, all: &[Device]) {

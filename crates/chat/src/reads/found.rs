@@ -58,6 +58,7 @@ use crate::request::read::{Annotated, Reader, Selection};
 use crate::restoring::record::{AccessDigest, AccessPage};
 use crate::search::ranked::{Hits, Ranked, Resume};
 use crate::sidebar::Sidebar;
+use crate::sign_in::checks::ProviderUser;
 use crate::sign_in::{Concealed, SignInState};
 use crate::suspensions::reads::Suspensions;
 use crate::table::kv::Result;
@@ -249,6 +250,7 @@ found! {
     AccessDigest(Option<AccessDigest>) as plain,
     AccessPage(AccessPage) as plain,
     Suspensions(Suspensions) as plain,
+    ProviderUsers(Vec<ProviderUser>) as plain,
 }
 
 impl Found {

@@ -66,6 +66,7 @@ pub use crate::search::ranked::{Hits, Resume};
 pub use crate::search::reads::*;
 pub use crate::sidebar::ReadSidebar;
 pub use crate::sign_in::ReadSignIn;
+pub use crate::sign_in::checks::{ProviderUser, ReadProviderUsers};
 pub use crate::stars::reads::*;
 pub use crate::suspensions::reads::{ReadSuspensions, SuspendedAccount, Suspensions, WaitingPerson};
 pub use crate::team::{ReadHasPreviews, ReadMailTextHidden, ReadTeam, ReadTeamName};
@@ -346,6 +347,7 @@ reads! {
     AccessDigest(ReadAccessDigest) since 14 unsimulated,
     AccessPage(ReadAccessPage) since 14 unsimulated,
     Suspensions(ReadSuspensions) since 14 unsimulated,
+    ProviderUsers(ReadProviderUsers) since 14 unsimulated,
 }
 
 impl Query {

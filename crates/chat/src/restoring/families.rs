@@ -11,9 +11,10 @@ use std::collections::BTreeSet;
 
 /// The records of these families also change with each use. A change of the access in one of them adds or removes a key,
 /// or an entry of the audit log.
-const CHANGED_BY_USE: [Family; 7] = [
+const CHANGED_BY_USE: [Family; 8] = [
     Family::Account,
     Family::Token,
+    Family::ProviderConfirmation,
     Family::GrantActivity,
     Family::Source,
     Family::Vault,

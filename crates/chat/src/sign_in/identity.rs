@@ -4,7 +4,7 @@
 //! change its owner.
 
 use super::rules::{self, SignInRules};
-use super::{address, ensure, factor, key, record, remove_passkeys, waiting};
+use super::{address, checks, ensure, factor, key, record, remove_passkeys, waiting};
 use crate::accounts::attributes::AccountAttribute;
 use crate::accounts::{self, Record, attributes, audit};
 use crate::mail::{addresses, links};
@@ -14,9 +14,10 @@ use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChan
 use crate::request::reach;
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
-use crate::table::keys;
-use crate::table::kv::Result;
-use crate::table::overlay::{Overlay, encode};
+use crate::table::family::Family;
+use crate::table::keys::{self, compose, under};
+use crate::table::kv::{Direction, Result, Table};
+use crate::table::overlay::{Overlay, decode, encode};
 use crate::team;
 use crate::types::audit::AccountChange;
 use crate::types::caller::{TokenHash, TokenKind};
@@ -28,6 +29,7 @@ use crate::types::people::PeopleRefusal;
 use crate::types::refusal::Refusal;
 use crate::types::sign_in::{SignInAct, SignInRefusal};
 use serde::{Deserialize, Serialize};
+use std::ops::ControlFlow;
 
 /// A hash of the claims `iss` and `sub`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -46,6 +48,12 @@ struct Identity {
     is_suspended: bool,
 }
 
+impl Identity {
+    fn is_current(&self, rules: &SignInRules) -> bool {
+        !self.is_suspended && rules.provider.as_ref().is_some_and(|provider| provider.issuer == self.issuer)
+    }
+}
+
 fn subject_key(subject: &SubjectHash) -> Vec<u8> {
     [&key("s", "")[..], &subject.0].concat()
 }
@@ -59,8 +67,21 @@ pub(super) fn owner(store: &Overlay<'_>, subject: &SubjectHash) -> Result<Option
 }
 
 pub(crate) fn is_connected(store: &Overlay<'_>, rules: &SignInRules, user: &UserName) -> Result<bool> {
-    let both = find(store, user)?.zip(rules.provider.as_ref());
-    Ok(both.is_some_and(|(identity, provider)| !identity.is_suspended && identity.issuer == provider.issuer))
+    Ok(find(store, user)?.is_some_and(|identity| identity.is_current(rules)))
+}
+
+/// The first connected users after this one, by name.
+pub(super) fn connected_users(store: &Overlay<'_>, after: Option<&UserName>, limit: usize) -> Result<Vec<UserName>> {
+    let rules = rules::stored(store)?;
+    let range = under(&compose(Family::SignIn, &["u"], None), after.map(|user| key("u", user.as_str())));
+    let mut users = Vec::new();
+    store.kv().scan(Table::Store, &range, Direction::Forward, &mut |key, value| {
+        if decode::<Identity>(key, value)?.is_current(&rules) {
+            users.push(keys::name_of(key, 2, UserName::new)?);
+        }
+        Ok(if users.len() < limit { ControlFlow::Continue(()) } else { ControlFlow::Break(()) })
+    })?;
+    Ok(users)
 }
 
 /// An identity is suspended with its account. After a removal, it returns only for a person of the company's directory.
@@ -77,7 +98,7 @@ pub(crate) fn disconnect(store: &mut Overlay<'_>, user: &UserName) -> Result<()>
         store.delete(subject_key(&identity.subject));
         store.delete(key("u", user.as_str()));
     }
-    Ok(())
+    checks::forget_confirmation(store, user)
 }
 
 /// Whether the allowed domains and groups do not apply to the user.
@@ -239,9 +260,11 @@ impl Visitor {
     fn connect(&self, store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
         if let Some(earlier) = owner(store, &self.subject)? {
             store.delete(key("u", earlier.as_str()));
+            checks::forget_confirmation(store, &earlier)?;
         }
         if let Some(replaced) = find(store, user)? {
             store.delete(subject_key(&replaced.subject));
+            checks::forget_confirmation(store, user)?;
             remove_passkeys(store, user)?;
             accounts::revoke_all(store, user, TokenKind::is_of_session)?;
         }

@@ -9,9 +9,11 @@
 //! | `f`, user | the user's second factor |
 //! | `u`, user | the user's identity at the provider |
 //! | `a`, user | the address that the provider gave at the user's last sign-in |
+//! | `p`, user | since when the user is paused (`checks.rs`) |
 //! | `s`, subject | the user with this identity |
 
 mod address;
+pub mod checks;
 pub mod factor;
 pub mod identity;
 pub mod rules;
@@ -70,6 +72,7 @@ pub(crate) fn record(
 pub(crate) fn disable(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<()> {
     context.store.delete(key("f", user.as_str()));
     remove_passkeys(context.store, user)?;
+    checks::forget(context.store, user)?;
     let known = attributes::of(context.store, user)?;
     if let Some(address) = known.email.or(known.new_email) {
         addresses::mark_removed(context, &address, user);

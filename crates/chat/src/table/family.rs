@@ -62,6 +62,7 @@ families! {
     JoinLink = b"Gi\0" => Access("the join link"),
     Passkeys = b"Gpasskeys\0" => Access("passkeys"),
     SignIn = b"Gsign-in\0" => Access("single sign-on and two-factor authentication"),
+    ProviderConfirmation = b"Gconfirmed\0" => Access("single sign-on and two-factor authentication"),
     Grant = b"Ggrant\0" => Access("assistants"),
     GrantActivity = b"Gactivity\0" => Access("assistants"),
     Reach = b"Greach\0" => Access("guests and limited apps"),

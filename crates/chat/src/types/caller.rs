@@ -71,6 +71,11 @@ impl TokenKind {
         matches!(self, Self::Browser | Self::Assistant(_))
     }
 
+    /// False for a webhook, which can only post, and for a password link.
+    pub(crate) fn acts_as_person(&self) -> bool {
+        !matches!(self, Self::Webhook { .. } | Self::Link)
+    }
+
     /// Such a token outlasts a new password, and never ends by itself.
     pub fn is_lasting(&self) -> bool {
         matches!(self, Self::Program { .. } | Self::Webhook { .. })

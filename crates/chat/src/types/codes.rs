@@ -53,6 +53,7 @@ codes! {
     WrongPasskey: 403, "wrong_passkey", "The passkey is unknown, or its answer is refused. `detail` has the reason.";
     ProviderUp: 403, "provider_up", "This passkey works only while the provider is down. Use single sign-on.";
     SignOnTooOld: 403, "sign_on_too_old", "This passkey needs a sign-in at the provider within the last 30 days.";
+    SsoNeeded: 403, "sso_needed", "The account is paused until its user signs in at the provider of single sign-on.";
     SsoRefused: 403, "sso_refused", "This sign-in at the provider opens no account. `detail` has the reason.";
     NotInOnCallTeam: 403, "not_in_on_call_team", "Only admins and the members of the on-call team may do this.";
     NotFound: 404, "not_found", "No call has this path.";

@@ -93,12 +93,15 @@ pub enum SignInRefusal {
     Unconfirmed,
     #[error("a person's token cannot create another token; create it in the web app, or with `lockstep token create`")]
     SessionNeeded,
+    #[error("the provider of single sign-on must confirm your account; sign in there, or ask an admin for a link")]
+    ProviderNeeded,
 }
 
 impl SignInRefusal {
     pub fn code(&self) -> Code {
         match self {
             Self::PasswordsOff => Code::PasswordsOff,
+            Self::ProviderNeeded => Code::SsoNeeded,
             Self::NoProvider | Self::NotConnected => Code::SsoOff,
             Self::NotAllowed
             | Self::Unverified
@@ -141,6 +144,8 @@ pub enum SignInAct {
     PasskeyUsedInOutage,
     SsoPasskeys(bool),
     StolenReset,
+    Paused,
+    Resumed,
 }
 
 impl SignInAct {
@@ -166,6 +171,8 @@ impl SignInAct {
             Self::PasskeyUsedInOutage => "passkey_used_in_outage",
             Self::SsoPasskeys(true) => "sso_passkeys_on",
             Self::SsoPasskeys(false) => "sso_passkeys_off",
+            Self::Paused => "sso_paused",
+            Self::Resumed => "sso_resumed",
             Self::StolenReset => "stolen_account_reset",
         }
     }

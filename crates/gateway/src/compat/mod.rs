@@ -7,7 +7,7 @@ mod v13;
 
 use crate::error::ServiceError;
 use crate::service::ClientService;
-use lockstep_chat::{SetAccountAttribute, TypedRead};
+use lockstep_chat::{TypedRead, TypedWrite};
 use lockstep_protocol::operation::OperationError;
 
 /// A read whose data the previous cluster version cannot have.
@@ -15,7 +15,7 @@ pub trait EmptyBefore {}
 
 impl ClientService {
     /// For a limit that the previous cluster version does not know, and so does not enforce.
-    pub async fn write_as_operator_if_known(&self, write: SetAccountAttribute) -> Result<(), ServiceError> {
+    pub async fn write_as_operator_if_known(&self, write: impl TypedWrite) -> Result<(), ServiceError> {
         match self.write_as_operator(write).await {
             Err(ServiceError::Operation(OperationError::UpgradeUnfinished)) => Ok(()),
             result => result.map(drop),

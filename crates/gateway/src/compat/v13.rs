@@ -11,7 +11,8 @@ use crate::upkeep::risks::RiskFacts;
 use crate::upkeep::rotation::Rotation;
 use lockstep_chat::{
     Account, By, ChangePeople, Listing, PersonChange, ReadAccessDigest, ReadLacksAccounts, ReadListings, ReadNamesakes,
-    ReadSuspensions, ReadWithheld, SuspendedAccount, SuspensionReason, Suspensions, Timestamp, UnblockUser, UserName,
+    ReadProviderUsers, ReadSuspensions, ReadWithheld, SuspendedAccount, SuspensionReason, Suspensions, Timestamp,
+    UnblockUser, UserName,
 };
 use lockstep_protocol::operation::OperationError;
 use std::collections::BTreeSet;
@@ -22,6 +23,12 @@ impl EmptyBefore for ReadLacksAccounts {}
 impl EmptyBefore for By<ReadNamesakes> {}
 /// Version 13 writes no access records.
 impl EmptyBefore for By<ReadAccessDigest> {}
+/// Version 13 does not ask the provider about its people.
+impl EmptyBefore for By<ReadProviderUsers> {}
+
+fn listed(account: Account, reason: SuspensionReason) -> SuspendedAccount {
+    SuspendedAccount { account, is_app: false, reasons: vec![reason], until: None, is_inactive: false, waiting: None }
+}
 
 impl ClientService {
     /// It tries `ReadLacksAccounts`, which is as new as suspensions are, and costs next to nothing.
@@ -42,19 +49,24 @@ impl ClientService {
         for withheld in self.read_as_operator(ReadWithheld).await? {
             let listing = self.listing_of(&withheld.user).await?;
             accounts.extend(self.account(&withheld.user).await?.map(|account| SuspendedAccount {
-                account,
-                is_app: false,
-                reasons: vec![SuspensionReason::Directory],
                 until: Some(withheld.until),
                 is_inactive: listing.is_some_and(|listing| !listing.person.is_active),
-                waiting: None,
+                ..listed(account, SuspensionReason::Directory)
             }));
         }
         Ok(Suspensions { accounts, ..Suspensions::default() })
     }
 
     /// The active accounts that a thief may hold. Version 13 cannot suspend them, so the admin must learn their names.
-    pub async fn opened_by(&self, stolen: &UserName, since: Timestamp) -> Result<Vec<Account>, ServiceError> {
+    pub(crate) async fn opened_in_version_13(
+        &self,
+        stolen: &UserName,
+        since: Timestamp,
+    ) -> Result<Option<Suspensions>, ServiceError> {
+        if self.has_suspensions().await? {
+            return Ok(None);
+        }
+
         let types = ["user_added", "admin_made", "link_created"].map(str::to_owned).to_vec();
         let filter = Filter { user: Some(stolen.clone()), types, since: Some(since), until: None };
         let found = filter.find(None, usize::MAX, usize::MAX, async |page| self.read_as_operator(page).await).await?;
@@ -63,11 +75,12 @@ impl ClientService {
         named.remove(stolen); // The filter also admits the entries about this user, which others have made.
         named.remove(&UserName::webhook()); // The team's first webhook adds it.
 
-        let mut opened = Vec::new();
+        let mut accounts = Vec::new();
         for user in named {
-            opened.extend(self.account(user).await?.filter(|account| !account.is_disabled));
+            let active = self.account(user).await?.filter(|account| !account.is_disabled);
+            accounts.extend(active.map(|account| listed(account, SuspensionReason::Theft(stolen.clone()))));
         }
-        Ok(opened)
+        Ok(Some(Suspensions { accounts, ..Suspensions::default() }))
     }
 
     async fn listing_of(&self, user: &UserName) -> Result<Option<Listing>, ServiceError> {

@@ -4,8 +4,8 @@ use super::ClientService;
 use crate::error::ServiceError;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
-    AccountKind, By, Caller, Proof, ReadAccess, ReadListings, ReadSignIn, SuspensionReason, Suspensions, Timestamp,
-    TokenCause, UserName,
+    AccountKind, By, Caller, Proof, ReadAccess, ReadListings, ReadSignIn, ReadSuspensions, SuspensionReason,
+    Suspensions, Timestamp, TokenCause, UserName,
 };
 use lockstep_parse::instants::DAY_US;
 
@@ -21,17 +21,17 @@ pub fn start_of_theft(given: Option<Timestamp>) -> Option<Timestamp> {
 }
 
 impl ClientService {
-    /// All that is suspended because this account was stolen. `None` if the cluster cannot suspend yet.
-    pub async fn suspended_for_theft(&self, stolen: &UserName) -> Result<Option<Suspensions>, ServiceError> {
-        if !self.has_suspensions().await? {
-            return Ok(None);
+    /// All that the thief of this account may hold. It is suspended if the cluster has suspensions.
+    pub async fn held_by_thief(&self, stolen: &UserName, since: Timestamp) -> Result<Suspensions, ServiceError> {
+        if let Some(opened) = self.opened_in_version_13(stolen, since).await? {
+            return Ok(opened);
         }
 
-        let mut all = self.suspensions().await?;
+        let mut all = self.read_as_operator(ReadSuspensions).await?;
         let reason = SuspensionReason::Theft(stolen.clone());
         all.accounts.retain(|one| one.account.user != *stolen && one.reasons.contains(&reason));
         all.tokens.retain(|(one, _)| matches!(&one.cause, TokenCause::Theft(user) if user == stolen));
-        Ok(Some(all))
+        Ok(all)
     }
 
     /// Whether this resumed person has no way to sign in, as after a theft or a removal.

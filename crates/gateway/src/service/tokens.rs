@@ -84,10 +84,6 @@ impl Tokens {
 }
 
 impl ClientService {
-    pub fn session_limits(&self) -> SessionLimits {
-        self.tokens.sessions
-    }
-
     /// A token from the cache. Periodically also records the token's use. None for a session that seems to have ended,
     /// because only the cluster knows its last use. Needs an actix thread.
     pub fn known_token(&self, hash: &TokenHash) -> Option<Token> {

@@ -62,6 +62,11 @@ pub struct RecordedAccess {
     pub digest: AccessDigest,
 }
 
+/// A repository counts time in seconds since 1970.
+pub fn seconds(at: Timestamp) -> i64 {
+    (at.0 / 1_000_000).cast_signed()
+}
+
 impl Vaulted for Backups {
     const NAME: VaultName = VaultName::Backups;
 }

@@ -4,11 +4,9 @@ use super::CONNECTIONS_MAX;
 use crate::notifications::{Delivered, Medium, ReceiverTask, Span, local_text};
 use crate::quiet::is_quiet;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{Missed, News, Profile, ReadListings, ReadMailTextHidden, ReadSignIn, Receiver};
-use lockstep_gateway::error::ServiceError;
+use lockstep_chat::{Missed, News, ReadMailTextHidden, Receiver};
 use lockstep_gateway::languages::Language;
 use lockstep_gateway::outgoing::mail::{self, Part};
-use lockstep_gateway::service::ClientService;
 use lockstep_gateway::state::ClientApi;
 use lockstep_outgoing::OutgoingError;
 use lockstep_outgoing::mail::{Mail, Mailer};
@@ -56,14 +54,9 @@ impl Medium for MissedMail<'_> {
             return Ok(Delivered::Nothing);
         };
         let service = &task.lease.api.service;
-        let Ok((is_admitted, hides_text)) =
-            tokio::try_join!(is_admitted(service, &due.profile), service.read_as_operator(ReadMailTextHidden),)
-        else {
+        let Ok(hides_text) = service.read_as_operator(ReadMailTextHidden).await else {
             return Ok(Delivered::Later(RETRY));
         };
-        if !is_admitted {
-            return Ok(Delivered::Nothing);
-        }
         if is_quiet(&due.profile.attributes, now()) {
             return Ok(Delivered::Later(QUIET_POLL.min(self.timing.delay)));
         }
@@ -77,19 +70,6 @@ impl Medium for MissedMail<'_> {
         task.lease.record_success(self.mailer.host());
         Ok(Delivered::Sent)
     }
-}
-
-/// The provider may no longer admit a person. So their mails end when a session from their last sign-in would have ended.
-async fn is_admitted(service: &ClientService, Profile { account, attributes }: &Profile) -> Result<bool, ServiceError> {
-    let lifetime_us = service.tokens.lifetime_s().saturating_mul(1_000_000);
-    let last = attributes.signed_on_at.or(account.seen_at);
-    if last.is_none_or(|at| now().0.saturating_sub(at.0) <= lifetime_us) {
-        return Ok(true);
-    }
-    let state = service.read_as_operator(ReadSignIn::User(account.user.clone())).await?;
-    // SCIM and LDAP say when a person leaves.
-    let is_listed = !service.read_as_operator(ReadListings::OfUser(account.user.clone())).await?.is_empty();
-    Ok(!state.is_connected || state.uses_password() || is_listed)
 }
 
 fn subject(language: &Language, first: &Missed, others: usize) -> String {

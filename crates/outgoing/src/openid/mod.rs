@@ -1,30 +1,33 @@
-//! The client of OpenID Connect: the authorization code flow with PKCE.
+//! The client of OpenID Connect: the authorization code flow with PKCE, and the refresh of its tokens.
 //!
 //! Each step reads the provider's metadata and keys anew. So a new key counts at once, and no step depends on a gateway.
 
 mod claims;
+mod grants;
 mod outage;
 mod token;
 
 pub use claims::Claims;
+pub use grants::Refreshed;
 pub use outage::{Permit, Traffic};
 
 use crate::addresses::is_loopback;
 use crate::error::{OutgoingError, Step};
 use crate::http::{self, Method, Policy};
-use data_encoding::{BASE64, BASE64URL_NOPAD};
+use data_encoding::BASE64URL_NOPAD;
 use lockstep_parse::json_guard;
-use openidconnect::core::{CoreAuthenticationFlow, CoreClient, CoreClientAuthMethod, CoreProviderMetadata};
+use openidconnect::core::{CoreAuthenticationFlow, CoreClient, CoreProviderMetadata};
 use openidconnect::{
     ClientId, CsrfToken, HttpRequest, HttpResponse, IssuerUrl, Nonce, PkceCodeChallenge, PkceCodeVerifier, RedirectUrl,
     Scope,
 };
-use serde_json::Value;
 use std::error::Error;
-use url::{Url, form_urlencoded};
+use url::Url;
 
 /// Enough for a token with a few thousand groups.
 const ANSWER_BYTES_MAX: usize = 512 << 10;
+/// Google has parameters of its own instead of the scope `offline_access`.
+const GOOGLE: &str = "https://accounts.google.com";
 
 /// Lockstep's client registration at the provider.
 pub struct Registration<'a> {
@@ -86,12 +89,9 @@ pub struct OpenId {
 /// The result of a sign-in at the provider.
 pub struct Redeemed {
     pub claims: Claims,
+    pub refresh_token: Option<String>,
     /// Why the UserInfo endpoint has added nothing. The claims of the ID token may be enough.
     pub user_info_fault: Option<OutgoingError>,
-}
-
-fn form_encoded(text: &str) -> String {
-    form_urlencoded::byte_serialize(text.as_bytes()).collect()
 }
 
 impl OpenId {
@@ -137,43 +137,17 @@ impl OpenId {
         Ok(url.into())
     }
 
-    /// `None` if the id and the secret go into the body. Some providers do not decode the header, as RFC 6749 asks.
-    fn basic_header(&self) -> Option<String> {
-        let methods = self.metadata.token_endpoint_auth_methods_supported();
-        let offers = |method| methods.is_some_and(|all| all.contains(&method));
-        let encoded = format!("{}:{}", form_encoded(&self.client_id), form_encoded(&self.client_secret));
-        let is_plain = encoded == format!("{}:{}", self.client_id, self.client_secret);
-        let takes_basic = methods.is_none() || offers(CoreClientAuthMethod::ClientSecretBasic);
-        (takes_basic && (is_plain || !offers(CoreClientAuthMethod::ClientSecretPost)))
-            .then(|| format!("Basic {}", BASE64.encode(encoded.as_bytes())))
-    }
-
-    /// The library's own request would refuse an answer for a field that we do not use.
-    async fn tokens(&self, attempt: &Attempt, code: &str) -> Result<Value, OutgoingError> {
-        let url = self.metadata.token_endpoint().ok_or_else(|| self.fault("it has no token endpoint"))?;
-        let basic = self.basic_header();
-        let mut form = form_urlencoded::Serializer::new(String::new());
-        form.append_pair("grant_type", "authorization_code").append_pair("code", code);
-        form.append_pair("code_verifier", attempt.verifier().secret()).append_pair("redirect_uri", &attempt.redirect);
-        if basic.is_none() {
-            form.append_pair("client_id", &self.client_id).append_pair("client_secret", &self.client_secret);
+    /// Like `address`, but it also asks for a refresh token. `None` if the provider offers no way to ask for one.
+    pub fn offline_address(&self, attempt: &Attempt, scopes: &[String]) -> Result<Option<String>, OutgoingError> {
+        if self.metadata.issuer().as_str() == GOOGLE {
+            return Ok(Some(format!("{}&access_type=offline&prompt=consent", self.address(attempt, scopes)?)));
         }
-        let mut headers = vec![("accept", "application/json"), ("content-type", "application/x-www-form-urlencoded")];
-        headers.extend(basic.as_deref().map(|basic| ("authorization", basic)));
-        let answer =
-            self.http.send((Method::POST, url.as_str()), &headers, form.finish().into(), ANSWER_BYTES_MAX).await?;
-        let json = json_guard::tree(&answer.text).unwrap_or_default();
-        if answer.status == 200 && json.get("error").is_none() {
-            return Ok(json);
-        }
-        let said = Vec::from_iter(["error", "error_description"].iter().filter_map(|name| json[name].as_str()));
-        let said = if said.is_empty() { format!("status {}", answer.status) } else { said.join(": ") };
-        let refused = self.fault(format!("it refused the code or the client's secret ({said})"));
 
-        // RFC 6749, section 5.2. Any visitor can cause the other refusals with a wrong code.
-        let is_of_client = json["error"] == "invalid_client" || json["error"] == "unauthorized_client";
-        let is_of_code = !is_of_client && answer.status != 401 && answer.status < 500;
-        Err(if is_of_code { refused.then(crate::Next::Forget) } else { refused })
+        let offline = Scope::new("offline_access".to_owned());
+        if scopes.contains(&offline) || !self.metadata.scopes_supported().is_some_and(|all| all.contains(&offline)) {
+            return Ok(None);
+        }
+        self.address(attempt, &[scopes, &[offline.into()]].concat()).map(Some)
     }
 
     /// Redeems the code, and checks the ID token. Unless `is_enough` holds for it, it also asks the UserInfo endpoint.
@@ -185,17 +159,17 @@ impl OpenId {
     ) -> Result<Redeemed, OutgoingError> {
         let tokens = self.tokens(attempt, code).await?;
         let token =
-            tokens["id_token"].as_str().ok_or_else(|| self.fault("its answer has no ID token with a subject"))?;
+            tokens.json["id_token"].as_str().ok_or_else(|| self.fault("its answer has no ID token with a subject"))?;
         let checked = self.check(token, &attempt.nonce);
         let mut claims = checked.map_err(|cause| self.fault(format!("its ID token is invalid: {cause}")))?;
         let user_info_fault = if let Some(url) = self.metadata.userinfo_endpoint()
             && !is_enough(&claims)
         {
-            self.add_user_info(&mut claims, url, tokens["access_token"].as_str()).await.err()
+            self.add_user_info(&mut claims, url, tokens.json["access_token"].as_str()).await.err()
         } else {
             None
         };
-        Ok(Redeemed { claims, user_info_fault })
+        Ok(Redeemed { claims, refresh_token: tokens.refresh_token(), user_info_fault })
     }
 
     async fn add_user_info(

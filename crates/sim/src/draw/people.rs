@@ -5,9 +5,9 @@ use lockstep_chat::{
     AccountAttribute, AccountKind, Action, Activity, AddUser, AssistantPolicy, ChangeEmail, ChangeGroup, ChangePeople,
     ChangeSignIn, ChangeUser, Concealed, Consent, DisableUser, EmailAddress, EmailChange, Factor, FactorChange,
     GrantTerms, Granted, GroupChange, GroupOrigin, GroupRole, GuestAccess, JoinLink, LinkKind, LinkMail, NewGroup,
-    Nonce, OperationKind as Kind, PasswordUse, Person, PersonChange, Provider, QuietHours, Reach, ReachChange,
-    ReadGroups, Scope, Source, SubjectHash, TeamChange, Timestamp, TokenHash, TokenId, TokenKind, UserChange, UserName,
-    Visitor,
+    Nonce, OperationKind as Kind, PasswordUse, Person, PersonChange, Provider, ProviderVerdict, QuietHours, Reach,
+    ReachChange, ReadGroups, RecordProviderVerdict, Scope, Source, SubjectHash, TeamChange, Timestamp, TokenHash,
+    TokenId, TokenKind, UserChange, UserName, Visitor,
 };
 
 const ISSUER: &str = "https://id.example.org";
@@ -138,6 +138,18 @@ impl Dice<'_> {
         self.after(lockstep_chat::ChangeEmail { user: user.clone(), change }.into())?;
         self.after(DisableUser { user }.into())?;
         Ok(Visitor { address: Some(address), subject: SubjectHash([6; 32]), ..visitor })
+    }
+
+    pub(super) fn provider_verdict(&self) -> Drawn<RecordProviderVerdict> {
+        let user = earlier!(self, SignOn).0.visitor.handle.clone();
+        let refresh_token = self.bool().then(|| Concealed(self.word()));
+        let follows = self.revision(Kind::RecordProviderVerdict);
+        let verdict = match follows {
+            Some(follows) if self.mostly() => ProviderVerdict::Refused { follows },
+            _ if self.bool() => ProviderVerdict::Confirmed { follows, refresh_token },
+            _ => ProviderVerdict::SignedIn { refresh_token },
+        };
+        Ok(RecordProviderVerdict { user, verdict: verdict.into() })
     }
 
     pub(super) fn factor_change(&self) -> FactorChange {

@@ -109,6 +109,7 @@ const WITH_DETAIL = {
   foreign_origin: t("The server refuses requests from this address. Ask your admin."),
   foreign_host: t("The server refuses requests from this address. Ask your admin."),
   wrong_passkey: t("This passkey is not accepted. It may have been removed. Use another way to sign in."),
+  sso_needed: t("Your account is paused. Sign in with single sign-on to continue."),
   sso_refused: t("This sign-in opens no account. Ask your admin."),
   user_not_found: t("No active account has this username."),
   group_not_found: t("There is no group with this name."),

@@ -2120,6 +2120,7 @@
 
 /**
  * @typedef {{
+ *   fallback_url?: string | null,
  *   url: string,
  * }} ProviderAddress
  */

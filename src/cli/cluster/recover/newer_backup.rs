@@ -4,11 +4,11 @@
 
 use crate::cli::common::terminal::safe;
 use crate::cli::common::{CommandError, block_on};
-use crate::cli::data::repository::seconds;
 use crate::cli::data::restore::read_vault;
 use crate::settings::Settings;
 use lockstep_actors::engine::Engine;
 use lockstep_gateway::upkeep::backups::Backups;
+use lockstep_gateway::upkeep::backups::seconds;
 use lockstep_gateway::upkeep::settings::TeamSettings;
 use lockstep_outgoing::http::Policy;
 use lockstep_protocol::ids::Timestamp;

@@ -2,7 +2,7 @@
 
 use super::{CLIENT_SECRET, PASSWORD, cookie, output};
 use crate::support::gate;
-use crate::support::http::{Client, Request};
+use crate::support::http::{Client, Reply, Request};
 use crate::support::process::Helper;
 use serde_json::{Value, json};
 use std::net::SocketAddr;
@@ -77,18 +77,39 @@ impl Glewlwyd {
         started
     }
 
+    fn send(&self, session: &str, method: &str, path: &str, body: &Value) -> Reply {
+        let request = Request::with_body(method, path, body).with("Cookie", session);
+        let reply = Client::new(self.address).send(&request).expect("an answer");
+        assert_eq!(reply.status, 200, "{path}: {}", reply.json);
+        reply
+    }
+
+    fn sign_in(&self, user: &str, password: &str) -> String {
+        cookie(&self.send("a=b", "POST", "/api/auth/", &json!({ "username": user, "password": password })))
+    }
+
+    /// A new database has this admin.
+    fn admin(&self) -> String {
+        self.sign_in("admin", "password")
+    }
+
+    /// Opens the URL of a sign-in as robert, and returns the `code` and the `state` of the redirect.
+    pub fn authorize(&self, url: &str) -> Value {
+        let path = format!("{}&g_continue", &url[url.find("/api/").expect("a path")..]);
+        let session = self.sign_in("robert", PASSWORD);
+        let request = Request::new("GET", &path).with("Cookie", &session);
+        let reply = Client::new(self.address).send(&request).expect("an answer");
+        let redirect = url::Url::parse(reply.header("location").expect("a redirect")).expect("a URL");
+        Value::from_iter(redirect.query_pairs().filter(|(name, _)| name == "code" || name == "state"))
+    }
+
+    pub fn disable_robert(&self) {
+        self.send(&self.admin(), "PUT", "/api/user/robert", &json!({ "enabled": false }));
+    }
+
     fn fill(&self, redirects: &[String]) {
-        let send = |session: &str, method, path, body: Value| {
-            let request = Request::with_body(method, path, &body).with("Cookie", session);
-            let reply = Client::new(self.address).send(&request).expect("an answer");
-            assert_eq!(reply.status, 200, "{path}: {}", reply.json);
-            reply
-        };
-        let sign_in = |user, password| {
-            cookie(&send("a=b", "POST", "/api/auth/", json!({ "username": user, "password": password })))
-        };
-        // A new database has this admin.
-        let admin = sign_in("admin", "password");
+        let send = |session: &str, method, path, body: Value| self.send(session, method, path, &body);
+        let admin = self.admin();
         for scope in &SCOPES[1..] {
             send(&admin, "POST", "/api/scope/", json!({ "name": scope, "password_required": true }));
         }
@@ -101,7 +122,7 @@ impl Glewlwyd {
         send(&admin, "POST", "/api/mod/plugin/", plugin(&self.issuer, self.folder.path()));
         let client = json!({
             "client_id": "lockstep", "confidential": true, "password": CLIENT_SECRET, "redirect_uri": redirects,
-            "authorization_type": ["code"], "token_endpoint_auth_method": ["client_secret_basic"], "scope": [],
+            "authorization_type": ["code", "refresh_token"], "token_endpoint_auth_method": ["client_secret_basic"], "scope": [],
         });
         send(&admin, "POST", "/api/client/", client);
         let user = json!({
@@ -109,6 +130,11 @@ impl Glewlwyd {
             "scope": ["g_profile", "openid", "email", "profile"], "groups": ["chat-Site Crew", "chat-ops", "payroll"],
         });
         send(&admin, "POST", "/api/user/", user);
-        send(&sign_in("robert", PASSWORD), "PUT", "/api/auth/grant/lockstep", json!({ "scope": SCOPES.join(" ") }));
+        send(
+            &self.sign_in("robert", PASSWORD),
+            "PUT",
+            "/api/auth/grant/lockstep",
+            json!({ "scope": SCOPES.join(" ") }),
+        );
     }
 }

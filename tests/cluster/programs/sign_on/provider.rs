@@ -1,4 +1,6 @@
 //! A mock provider for the tokens that a real one never sends. It takes the code as the ID token.
+//!
+//! Its refresh tokens rotate: each one is a number, and only the last one works.
 
 use crate::support::gate;
 use actix_web::dev::ServerHandle;
@@ -7,9 +9,33 @@ use base64::prelude::{BASE64_URL_SAFE_NO_PAD as BASE64, Engine as _};
 use rcgen::{KeyPair, PKCS_ED25519, SigningKey as _};
 use serde_json::{Value, json};
 use std::net::SocketAddr;
+use std::sync::{Arc, Mutex};
 use std::thread::JoinHandle;
 
+#[derive(Default)]
+pub struct Grants {
+    /// `None` if the provider issues no refresh tokens.
+    pub refresh_token: Option<u32>,
+    /// The answer to each request of the token endpoint.
+    pub error: Option<&'static str>,
+}
+
+impl Grants {
+    fn answer(&mut self, form: &str) -> Value {
+        let field = |name| form.split('&').find_map(|pair| pair.strip_prefix(name)?.strip_prefix('='));
+        let is_stale = field("refresh_token").is_some_and(|sent| sent.parse().ok() != self.refresh_token);
+        if let Some(error) = self.error.or(is_stale.then_some("invalid_grant")) {
+            return json!({ "error": error });
+        }
+
+        self.refresh_token = self.refresh_token.map(|last| last + 1);
+        let refresh_token = self.refresh_token.map(|number| number.to_string());
+        json!({ "access_token": "a", "token_type": "Bearer", "id_token": field("code"), "refresh_token": refresh_token })
+    }
+}
+
 pub struct Provider {
+    pub grants: Arc<Mutex<Grants>>,
     pub issuer: String,
     pub key: KeyPair,
     server: ServerHandle,
@@ -28,17 +54,15 @@ pub fn token(claims: &Value, key: Option<&KeyPair>) -> String {
     format!("{signed}.{}", BASE64.encode(signature.unwrap_or_default()))
 }
 
-fn answer((issuer, key): &(String, String), path: &str, form: &str) -> Value {
+fn answer((issuer, key): &(String, String), grants: &Mutex<Grants>, path: &str, form: &str) -> Value {
     match path {
         "/keys" => json!({ "keys": [{ "kty": "OKP", "crv": "Ed25519", "x": key }] }),
-        "/token" => {
-            let code = form.split('&').find_map(|pair| pair.strip_prefix("code="));
-            json!({ "access_token": "a", "token_type": "Bearer", "id_token": code })
-        }
+        "/token" => grants.lock().expect("the grants").answer(form),
         "/info" => json!({ "sub": "member", "groups": ["staff"] }),
         _ => json!({
             "issuer": issuer, "authorization_endpoint": format!("{issuer}/auth"), "jwks_uri": format!("{issuer}/keys"),
             "token_endpoint": format!("{issuer}/token"), "userinfo_endpoint": format!("{issuer}/info"),
+            "scopes_supported": ["openid", "offline_access"],
             "response_types_supported": ["code"], "subject_types_supported": ["public"],
             "id_token_signing_alg_values_supported": ["EdDSA", "none"],
         }),
@@ -54,13 +78,21 @@ impl Provider {
     pub fn named(issuer: String, address: SocketAddr) -> Self {
         let key = new_key();
         let public = (issuer.clone(), BASE64.encode(key.public_key_raw()));
+        let grants = Arc::<Mutex<Grants>>::default();
+        let shared = grants.clone();
         let serve = move |request: HttpRequest, form: String| {
-            std::future::ready(answer(&public, request.path(), &form).to_string())
+            std::future::ready(answer(&public, &shared, request.path(), &form).to_string())
         };
         let server = HttpServer::new(move || App::new().default_service(web::to(serve.clone())));
         let running = server.workers(1).disable_signals().bind(address).expect("a port").run();
         let server = running.handle();
-        Self { issuer, key, server, thread: Some(std::thread::spawn(|| actix_rt::System::new().block_on(running))) }
+        Self {
+            grants,
+            issuer,
+            key,
+            server,
+            thread: Some(std::thread::spawn(|| actix_rt::System::new().block_on(running))),
+        }
     }
 }
 

@@ -12,8 +12,8 @@ use actix_web::http::Method;
 use data_encoding::HEXLOWER;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
-    AwaitConfirmation, FollowClaim, Invalid, Provider, ReadSignIn, Refusal, SignInRefusal, SignOn, TokenHash, UserName,
-    Visitor,
+    AwaitConfirmation, Concealed, FollowClaim, Invalid, Provider, ProviderVerdict, ReadSignIn, RecordProviderVerdict,
+    Refusal, SignInRefusal, SignOn, TokenHash, UserName, Visitor,
 };
 use lockstep_gateway::actions::passwords::check;
 use lockstep_gateway::auth::secrets;
@@ -23,17 +23,15 @@ use lockstep_gateway::http::caller;
 use lockstep_gateway::http::cookies::{self, Identity};
 use lockstep_gateway::limits::key::subscriber;
 use lockstep_gateway::service::ClientService;
+use lockstep_gateway::service::single_sign_on::{CALLBACK, discover};
 use lockstep_gateway::upkeep::directory::Directory;
-use lockstep_outgoing::http::Policy;
-use lockstep_outgoing::openid::{Attempt, Claims, OpenId, Permit, Redeemed, Registration};
+use lockstep_outgoing::openid::{Attempt, Claims, OpenId, Permit, Redeemed};
 use lockstep_outgoing::{Next, OutgoingError};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-/// The path of the redirect address.
-pub const CALLBACK: &str = "/sso";
 const PURPOSE: &str = "single sign-on";
 const LIFE_S: u64 = 15 * 60;
 /// The path must fit into a cookie.
@@ -76,12 +74,6 @@ impl PendingSignOn {
 fn is_own_path(next: &str) -> bool {
     let is_plain = next.len() <= NEXT_BYTES_MAX && next.bytes().all(|byte| byte.is_ascii_graphic());
     is_plain && next.strip_prefix('/').is_some_and(|rest| !rest.starts_with(['/', '\\']))
-}
-
-/// Reads the provider's metadata and keys.
-pub async fn discover(policy: &Policy, provider: &Provider) -> Result<OpenId, OutgoingError> {
-    let Provider { issuer, client_id, client_secret, .. } = provider;
-    OpenId::discover(policy, Registration { issuer, client_id, client_secret: &client_secret.0 }).await
 }
 
 fn failed(context: &Context<'_>, fault: OutgoingError) -> ApiError {
@@ -168,6 +160,19 @@ async fn voucher(
 pub(super) struct ProviderAddress {
     /// The browser opens this address.
     url: String,
+    /// Like `url`, but without the request for a refresh token. Open it if the sign-in at `url` fails.
+    fallback_url: Option<String>,
+}
+
+impl ProviderAddress {
+    /// Some providers refuse the whole sign-in if the client or the person may not have offline access.
+    fn new(client: &OpenId, attempt: &Attempt, scopes: &[String]) -> Result<Self, OutgoingError> {
+        let plain = client.address(attempt, scopes)?;
+        Ok(match client.offline_address(attempt, scopes)? {
+            Some(url) => Self { url, fallback_url: Some(plain) },
+            None => Self { url: plain, fallback_url: None },
+        })
+    }
 }
 
 impl Endpoint for Begin {
@@ -190,9 +195,10 @@ impl Endpoint for Begin {
         let (provider, client, _) = provider_client(context).await?;
         let voucher = voucher(context, &request, &body).await?;
         let pending = PendingSignOn::new(&api.url, body.next, voucher)?;
-        let url = client.address(&pending.attempt(), &provider.scopes).map_err(|fault| failed(context, fault))?;
+        let address = ProviderAddress::new(&client, &pending.attempt(), &provider.scopes);
+        let address = address.map_err(|fault| failed(context, fault))?;
         let cookie = cookies::set_sign_on(api, &api.outgoing.mail_keys.seal(PURPOSE, pending), LIFE_S);
-        Ok(Reply::of(&ProviderAddress { url })?.with_cookies(vec![cookie]))
+        Ok(Reply::of(&address)?.with_cookies(vec![cookie]))
     }
 }
 
@@ -251,7 +257,7 @@ async fn account(context: &Context<'_>, pending: &PendingSignOn, code: &str) -> 
     let (provider, client, _permit) = &provider_client(context).await?;
     let options = &service.read_vault::<Directory>().await?.sign_on;
     let is_complete = |claims: &Claims| ClaimRules { provider, options, claims }.is_complete();
-    let Redeemed { claims, user_info_fault } =
+    let Redeemed { claims, refresh_token, user_info_fault } =
         client.redeem(&pending.attempt(), code, is_complete).await.map_err(|fault| failed(context, fault))?;
     let rules = ClaimRules { provider, options, claims: &claims };
     if let Some(fault) = user_info_fault
@@ -270,6 +276,9 @@ async fn account(context: &Context<'_>, pending: &PendingSignOn, code: &str) -> 
         return Err(SignInRefusal::Removed.into());
     }
     let user = state.account.ok_or(SignInRefusal::Removed)?.user;
+    let verdict = ProviderVerdict::SignedIn { refresh_token: refresh_token.map(Concealed) };
+    service.write_as_operator_if_known(RecordProviderVerdict { user: user.clone(), verdict: verdict.into() }).await?;
+
     // This comes before the session, because a group may make the person a guest.
     if let Some(groups) = groups {
         service.write_as_operator(FollowClaim { user: user.clone(), groups: groups.into() }).await?;

@@ -53,7 +53,7 @@ pub(super) fn token_name(token: &Token) -> String {
 pub(super) fn all(facts: &Facts<'_>) -> Vec<Risk> {
     let mut all = Vec::from_iter(access(facts));
     all.extend(restored::find(facts));
-    all.extend(single_sign_on::all(facts));
+    all.extend(single_sign_on::find(facts));
     all.extend(leavers::all(facts));
     all.extend([backup_place, recovery_key, mail, ping, files].into_iter().filter_map(|find| find(facts)));
     all.extend(of_old_data::all(facts));

@@ -10,20 +10,20 @@ mod of_old_data;
 mod restored;
 mod single_sign_on;
 
+use super::Stored;
 use super::file_limits::{FileLimits, OwnFileLimits};
 use super::findings::record::OldRisks;
 use super::findings::{Finding, Severity};
-use super::{Stored, machines};
 use crate::error::ServiceError;
 use crate::service::ClientService;
 use crate::service::vault::Vaulted;
 use lockstep_actors::old_data::OldData;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{LooseTokens, ReadFileBytes, ReadLooseTokens, UserName, VaultName};
+use lockstep_chat::{LooseTokens, ProviderUser, ReadFileBytes, ReadLooseTokens, UserName, VaultName};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_repository::PublicKey;
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::time::Duration;
@@ -76,8 +76,6 @@ pub struct RiskFacts {
     pub own_disks: BTreeMap<String, String>,
     /// When a recovery key has last opened a backup, with its public half.
     pub key_test: Option<(PublicKey, Timestamp)>,
-    /// The `sessions.lifetime_hours` of each live gateway.
-    pub session_hours: BTreeMap<String, u64>,
     pub restore: Option<Restore>,
 }
 
@@ -96,16 +94,17 @@ pub struct Survey {
     old_data: Vec<(String, OldData)>,
     /// If one of the last views came from a restore or a recovery.
     restore: Option<Restore>,
-    live_gateways: BTreeSet<String>,
+    provider_users: Vec<ProviderUser>,
 }
 
 impl Survey {
     /// It reads all accounts and tokens, so nothing should poll it each second.
     pub async fn read(service: &ClientService, stored: &Stored, own: OwnFileLimits) -> Result<Self, ServiceError> {
-        let (admins, file_bytes, loose_tokens) = tokio::try_join!(
+        let (admins, file_bytes, loose_tokens, provider_users) = tokio::try_join!(
             service.admins(),
             service.read_as_operator(ReadFileBytes),
             service.read_as_operator(ReadLooseTokens),
+            service.provider_users(),
         )?;
         let report = service.recent_cluster().await;
 
@@ -116,14 +115,12 @@ impl Survey {
             loose_tokens,
             old_data: of_old_data::on_machines(&report, stored),
             restore: of_old_data::last_restore(&report),
-            live_gateways: machines::live_gateways(&report),
+            provider_users,
         })
     }
 
-    /// Stores the facts that only this gateway has, or that the reports show only for a while.
-    pub fn add_to(&self, record: &mut RiskFacts, gateway: &str, session_hours: u64) {
-        record.session_hours.retain(|name, _| self.live_gateways.contains(name));
-        record.session_hours.insert(gateway.to_owned(), session_hours);
+    /// Stores the last restore, which the reports show only for a while.
+    pub fn add_to(&self, record: &mut RiskFacts) {
         if self.has_new_restore(record) {
             record.restore.clone_from(&self.restore);
         }

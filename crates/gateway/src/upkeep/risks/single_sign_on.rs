@@ -1,45 +1,22 @@
-//! The risks that a person keeps their access after the provider of single sign-on has disabled them.
+//! The risk that a person whom single sign-on has paused for long is a leaver whom no admin has removed.
 
 use super::Risk;
-use super::causes::{Facts, listed, risk, token_name};
-use lockstep_chat::Token;
+use super::causes::{Facts, listed, risk};
+use lockstep_parse::instants::DAY_US;
+use lockstep_protocol::ids::Timestamp;
 
-/// A longer session outlasts a leaver's last week.
-const SESSION_HOURS_MAX: u64 = 7 * 24;
+/// A person who is only on holiday has usually signed in again by then.
+const PAUSE_US_MAX: u64 = 14 * DAY_US;
 
-pub(super) fn all(facts: &Facts<'_>) -> Vec<Risk> {
-    provider_sessions(facts).into_iter().chain(provider_tokens(facts)).collect()
-}
-
-/// `None` without single sign-on, or if a directory tells Lockstep of leavers.
-fn unwatched_tokens<'a>(facts: &Facts<'a>) -> Option<&'a [Token]> {
-    let directory = &facts.stored.directory;
-    if directory.scim.is_some() || directory.ldap.is_some() {
-        return None;
-    }
-    facts.survey.loose_tokens.of_provider.as_deref()
-}
-
-fn provider_sessions(facts: &Facts<'_>) -> Option<Risk> {
-    unwatched_tokens(facts)?;
-    let hours = facts.record.session_hours.values().max()?;
+pub(super) fn find(Facts { survey, now, .. }: &Facts<'_>) -> Option<Risk> {
+    let is_long = |at: Timestamp| now.0.saturating_sub(at.0) > PAUSE_US_MAX;
+    let paused = survey.provider_users.iter().filter(|one| one.paused_at.is_some_and(is_long));
+    let names = listed(paused.map(|one| one.user.to_string()));
     let cause = format!(
-        "A person who is disabled at the provider of single sign-on stays signed in for up to {} days",
-        hours / 24
+        "Single sign-on has not confirmed these people for over two weeks, but alerts still ring them, and their apps \
+         still work: {names}"
     );
-    let remedy = "Set `sessions.lifetime_hours = 24` on each machine, or connect the company's directory with `lockstep set scim`";
-    (*hours > SESSION_HOURS_MAX).then(|| risk("sso_sessions", &cause, remedy))
-}
-
-fn provider_tokens(facts: &Facts<'_>) -> Option<Risk> {
-    let tokens = unwatched_tokens(facts)?;
-    let cause = format!(
-        "These tokens go on if their person is disabled at the provider of single sign-on: {}",
-        listed(tokens.iter().map(token_name))
-    );
-    let remedy =
-        "Run `lockstep user disable` for each leaver, or connect the company's directory with `lockstep set scim`";
-    (!tokens.is_empty()).then(|| risk("sso_tokens", &cause, remedy))
+    (!names.is_empty()).then(|| risk("sso_paused", &cause, "Run `lockstep user disable` for each one who has left"))
 }
 
 #[cfg(test)]
@@ -47,29 +24,20 @@ mod tests {
     use super::super::{RiskFacts, Survey};
     use super::*;
     use crate::upkeep::Stored;
-    use crate::upkeep::directory::Scim;
-    use lockstep_chat::{ChannelName, TokenHash, TokenId, TokenKind, UserName};
-    use lockstep_protocol::ids::Timestamp;
-
-    fn ids(stored: &Stored, record: &RiskFacts, survey: &Survey) -> Vec<String> {
-        all(&Facts { stored, record, survey, now: Timestamp(0) }).into_iter().map(|risk| risk.id).collect()
-    }
+    use lockstep_chat::{ProviderUser, UserName};
 
     #[test]
-    fn single_sign_on_is_a_risk_until_sessions_are_short_or_a_directory_reports_leavers() {
-        let mut stored = Stored::default();
-        let mut record = RiskFacts { session_hours: [("a".into(), 8_760)].into(), ..RiskFacts::default() };
-        let mut survey = Survey::default();
-        assert_eq!(ids(&stored, &record, &survey), [""; 0], "no provider");
+    fn a_pause_is_a_risk_after_two_weeks() {
+        let person = |name, paused_at| {
+            let user = UserName::new(name).expect("a name");
+            ProviderUser { user, is_listed: false, confirmation: None, paused_at }
+        };
+        let provider_users = vec![person("ada", None), person("bob", Some(Timestamp(0)))];
+        let survey = &Survey { provider_users, ..Survey::default() };
+        let (stored, record) = (&Stored::default(), &RiskFacts::default());
+        let cause = |days: u64| Some(find(&Facts { stored, record, survey, now: Timestamp(days * DAY_US) })?.cause);
 
-        let kind = TokenKind::Webhook { channel: ChannelName::new("general").expect("a name") };
-        survey.loose_tokens.of_provider = Some(vec![Token::new(UserName::anonymous(), TokenId(Timestamp(1)), kind)]);
-        assert_eq!(ids(&stored, &record, &survey), ["sso_sessions", "sso_tokens"]);
-
-        record.session_hours.insert("a".into(), 24);
-        assert_eq!(ids(&stored, &record, &survey), ["sso_tokens"]);
-
-        stored.directory.scim = Some(Scim { token: TokenHash([0; 32]), changed_at: None });
-        assert_eq!(ids(&stored, &record, &survey), [""; 0]);
+        assert_eq!(cause(14), None);
+        assert!(cause(15).is_some_and(|cause| cause.ends_with(": bob")));
     }
 }

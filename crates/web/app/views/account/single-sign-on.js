@@ -19,6 +19,7 @@ import { Welcome } from "./welcome.js";
 /** The server keeps no longer address. An assistant's request can exceed this, so its query waits in the tab. */
 const NEXT_LENGTH_MAX = 1_000;
 const KEPT_ADDRESS = "after-sso";
+const FALLBACK = "sso-fallback";
 
 /** The address to come back to. */
 function nextAddress() {
@@ -36,8 +37,19 @@ export const rules = () => session.value?.sign_in ?? { passwords: "on", second_f
 
 /** @param {Answer | null} answer of `POST /v1/sso` */
 export function leaveForProvider(answer) {
-  if (answer?.status === 200) location.assign(answer.body.url);
+  if (answer?.status === 200) {
+    sessionStorage.setItem(FALLBACK, answer.body.fallback_url ?? "");
+    location.assign(answer.body.url);
+  }
   return answer;
+}
+
+/** Repeats a failed sign-in once without offline access, which some providers refuse. Returns whether it does. */
+function tryFallback() {
+  const url = sessionStorage.getItem(FALLBACK);
+  sessionStorage.removeItem(FALLBACK);
+  if (url) location.replace(url);
+  return Boolean(url);
 }
 
 /** With the `secret` of a link, the person gets that link's account. @param {{ secret?: string }} props */
@@ -78,6 +90,7 @@ async function finish(query) {
   const state = query.get("state");
   history.replaceState(history.state, "", location.pathname);
   if (!code || !state) {
+    if (query.get("error") !== "access_denied" && tryFallback()) return "";
     // Anybody can write such an address, so the page shows no free text from it.
     const error = query.get("error")?.match(/^[a-z_]{1,40}$/)?.[0];
     return error
@@ -85,6 +98,7 @@ async function finish(query) {
       : t("The provider did not confirm the sign-in (no code). Try again, or tell your admin.");
   }
   const answer = await askOverHttp("POST", "/v1/sso/finish", { body: { code, state } }).catch(() => null);
+  if (answer?.body?.code === "provider_failed" && tryFallback()) return "";
   if (answer?.status !== 200) return errorOf(answer);
   // The snapshot may be another user's.
   write(SNAPSHOT, undefined);

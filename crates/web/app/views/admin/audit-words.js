@@ -82,6 +82,8 @@ export function wordsFor(
       : t("Paused sign-ins after wrong passwords"),
     sso_set: t("Set up single sign-on|past tense"),
     sso_removed: t("Ended single sign-on"),
+    sso_paused: t("Paused {user} until their next single sign-on", { user }),
+    sso_resumed: t("Ended the pause of {user}", { user }),
     sso_connected: t("Connected {user} to single sign-on", { user }),
     passwords_on: t("Allowed passwords for everyone"),
     passwords_for_admins: t("Allowed passwords only for admins"),

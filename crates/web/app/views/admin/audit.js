@@ -28,7 +28,7 @@ const KINDS = [
   [t("Guests and groups"), "guest_set,access_widened,group_added,group_changed,group_removed"],
   [
     t("Sign-ins"),
-    "signed_in,sign_in_paused,recovery_code_used,second_factor_paused,passkey_used,passkey_used_in_outage",
+    "signed_in,sign_in_paused,recovery_code_used,second_factor_paused,passkey_used,passkey_used_in_outage,sso_paused,sso_resumed",
   ],
   [
     t("Passwords"),

@@ -113,6 +113,7 @@ impl Endpoint for Finish {
         Code::WrongPasskey,
         Code::ChallengeEnded,
         Code::ProviderUp,
+        Code::SsoNeeded,
         Code::SignOnTooOld,
     ]);
     type Body = Http<PasskeyProof>;

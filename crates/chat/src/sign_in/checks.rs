@@ -1,0 +1,208 @@
+//! Pauses the people whom the provider of single sign-on no longer confirms. `lockstep_jobs::single_sign_on` asks it.
+//!
+//! A pause suspends the person's sessions and tokens, and stops their pushes and emails. It often has a harmless cause,
+//! such as an expired refresh token. So alerts still ring, webhooks still post, and the person ends the pause themselves
+//! by signing in at the provider. A password or a passkey does not end it, because a leaver still has those.
+
+use super::{Concealed, ensure, identity, key, record, rules};
+use crate::accounts::Token;
+use crate::leavers::suspend::settle_tokens;
+use crate::mail::links;
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, whole_request};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
+use crate::request::read::{Cost, Read, Reader};
+use crate::request::right::Right;
+use crate::table::failure::{Failure, require};
+use crate::table::family::Family;
+use crate::table::keys::{self, compose};
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::types::names::{ChannelName, UserName};
+use crate::types::refusal::Refusal;
+use crate::types::sign_in::{SignInAct, SignInRefusal};
+use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
+
+pub type RefreshToken = Concealed<String>;
+
+/// The last time at which the provider has confirmed a person.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Confirmation {
+    pub at: Timestamp,
+    pub refresh_token: Option<RefreshToken>,
+}
+
+fn confirmation_key(user: &UserName) -> Vec<u8> {
+    compose(Family::ProviderConfirmation, &[user.as_str()], None)
+}
+
+fn pause_key(user: &UserName) -> Vec<u8> {
+    key("p", user.as_str())
+}
+
+fn confirmation(store: &Overlay<'_>, user: &UserName) -> Result<Option<Confirmation>> {
+    store.read(&confirmation_key(user))
+}
+
+/// Keeps the stored refresh token if there is no new one, because some providers issue it only once.
+fn confirm(context: &mut Context<'_, '_, '_>, user: &UserName, new: Option<&RefreshToken>) -> Result<()> {
+    let old = confirmation(context.store, user)?.and_then(|old| old.refresh_token);
+    let confirmation = Confirmation { at: context.wall, refresh_token: new.cloned().or(old) };
+    context.store.put(confirmation_key(user), encode(&confirmation));
+    Ok(())
+}
+
+/// Runs when the account loses or replaces its identity, to which the refresh token belongs.
+pub(super) fn forget_confirmation(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
+    store.delete_if_present(confirmation_key(user)).map(drop)
+}
+
+/// Runs when the account is removed, which revokes all its tokens.
+pub(super) fn forget(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
+    store.delete_if_present(pause_key(user))?;
+    forget_confirmation(store, user)
+}
+
+pub(crate) fn is_paused(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
+    store.has(&pause_key(user))
+}
+
+/// Refuses a paused person, unless the account has no provider any more at which they could sign in.
+pub(crate) fn require_admitted(store: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
+    let needs_provider = is_paused(store, user)? && identity::is_connected(store, &rules::stored(store)?, user)?;
+    ensure(!needs_provider, SignInRefusal::ProviderNeeded)
+}
+
+/// Only an admin's link replaces the provider. A leaver may still get the link for a forgotten password.
+pub(crate) fn require_admitting_link(store: &Overlay<'_>, link: &Token) -> Result<(), Failure> {
+    if links::is_reset(store, link)? { require_admitted(store, &link.user) } else { Ok(()) }
+}
+
+fn pause(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<Done, Failure> {
+    forget_confirmation(context.store, user)?;
+    context.store.put(pause_key(user), encode(&context.wall));
+    settle_tokens(context, user)?;
+    record(context, Some(user), SignInAct::Paused)
+}
+
+pub(crate) fn end_pause(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<(), Failure> {
+    if context.store.delete_if_present(pause_key(user))? {
+        settle_tokens(context, user)?;
+        record(context, Some(user), SignInAct::Resumed)?;
+    }
+    Ok(())
+}
+
+/// Stored in the log: add new variants at the end.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum ProviderVerdict {
+    /// The person has just signed in there.
+    SignedIn {
+        refresh_token: Option<RefreshToken>,
+    },
+    /// `follows` is the time of the confirmation that the check began with. A sign-in since then overrules the check.
+    Confirmed {
+        follows: Option<Timestamp>,
+        refresh_token: Option<RefreshToken>,
+    },
+    Refused {
+        follows: Timestamp,
+    },
+}
+
+/// Stores what the provider has said about a person.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct RecordProviderVerdict {
+    pub user: UserName,
+    /// Boxed to keep `Action` small.
+    pub verdict: Box<ProviderVerdict>,
+}
+
+impl Operation for RecordProviderVerdict {
+    type Output = Done;
+
+    const GUESTS: Guests<Self> = Guests::LikeMembers;
+    const ASSISTANTS: Assistants<Self> = Assistants::Refused;
+    const FULL_DISK: FullDisk<Self> = FullDisk::Never; // The provider may have invalidated the former refresh token.
+    const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"RecordProviderVerdict", self)
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Operator
+    }
+
+    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
+        let user = &self.user;
+        ensure(identity::is_connected(store, &rules::stored(store)?, user)?, SignInRefusal::Removed)?;
+
+        let follows = match *self.verdict {
+            ProviderVerdict::SignedIn { .. } => return Ok(ChannelName::accounts()),
+            ProviderVerdict::Confirmed { follows, .. } => follows,
+            ProviderVerdict::Refused { follows } => Some(follows),
+        };
+        let is_current = confirmation(store, user)?.map(|last| last.at) == follows && !is_paused(store, user)?;
+        require(is_current, Refusal::LeaseLost).map(|()| ChannelName::accounts())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        self.validate(context.store, context.user)?;
+        match &*self.verdict {
+            ProviderVerdict::SignedIn { refresh_token } | ProviderVerdict::Confirmed { refresh_token, .. } => {
+                confirm(context, &self.user, refresh_token.as_ref())?;
+                end_pause(context, &self.user)?;
+                Ok(context.done())
+            }
+            ProviderVerdict::Refused { .. } => pause(context, &self.user),
+        }
+    }
+}
+
+/// An active person who signs in at the provider.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ProviderUser {
+    pub user: UserName,
+    /// Whether SCIM or LDAP has listed the person.
+    pub is_listed: bool,
+    /// `None` during a pause, and for a person who has not been checked since the upgrade or their last pause.
+    pub confirmation: Option<Confirmation>,
+    pub paused_at: Option<Timestamp>,
+}
+
+/// The people of the provider, by name. The answer has their refresh tokens.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadProviderUsers {
+    pub after: Option<UserName>,
+}
+
+/// A refresh token can have a few kilobytes.
+const USERS_MAX: usize = 100;
+
+impl Read for ReadProviderUsers {
+    type Output = Vec<ProviderUser>;
+
+    const COST: Cost = Cost::Search;
+
+    fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
+        Some(Right::Operator)
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
+        let describe = |user: UserName| {
+            Ok(ProviderUser {
+                is_listed: store.has(&keys::listing(&user))?,
+                confirmation: confirmation(store, &user)?,
+                paused_at: store.read(&pause_key(&user))?,
+                user,
+            })
+        };
+        identity::connected_users(store, self.after.as_ref(), USERS_MAX)?.into_iter().map(describe).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests;
