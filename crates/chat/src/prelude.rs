@@ -51,11 +51,12 @@ pub use crate::reads::*;
 pub use crate::request::reach::Granted;
 pub use crate::search::Term;
 pub use crate::sidebar::{Section, Sidebar};
-pub use crate::sign_in::checks::{Confirmation, ProviderVerdict, RefreshToken};
+pub use crate::sign_in::confirmations::{Confirmation, RefreshToken};
 pub use crate::sign_in::factor::{Factor, FactorChange, FactorSecret};
 pub use crate::sign_in::identity::{SubjectHash, Visitor};
 pub use crate::sign_in::rules::{Provider, SignInRules};
 pub use crate::sign_in::{Concealed, SignInState};
+pub use crate::suspensions::pauses::ProviderVerdict;
 pub use crate::table::notes::{
     call as call_of, edited_at, files as files_of, growing, posted_at, stream_end, thread as thread_of,
 };

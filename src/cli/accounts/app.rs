@@ -237,6 +237,11 @@ async fn add(operator: &Operator, name: Option<&str>, flags: &Flags) -> Result<O
         with_secrets(operator, &name, |secrets| AppChange::Add { settings, secrets, position }, is_limited).await?;
     rights.store(&operator.service(), &name).await?;
     flags.allow_own_urls(operator, &name, &draft.settings).await;
+    if is_limited {
+        complain(format_args!(
+            "lockstep: {name} can read and post only in the channels to which a member adds it. --reach team allows all public ones"
+        ));
+    }
     Ok(output)
 }
 

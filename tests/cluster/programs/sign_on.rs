@@ -1,20 +1,22 @@
 //! Single sign-on, the second factor and passkeys, through two gateways.
 //!
-//! The ignored tests need Debian's glewlwyd, sqlite3, oathtool, chromium and chromium-driver.
+//! The ignored tests need Debian's Glewlwyd, LemonLDAP::NG, sqlite3, oathtool, chromium and chromium-driver.
 
 mod authenticator;
 mod browsers;
 mod codes;
 mod glewlwyd;
 mod leavers;
+mod lemonldap;
 pub mod passkeys;
 pub(super) mod provider;
 mod tokens;
 
 use crate::support::accounts::operator;
 use crate::support::harness::{Cluster, TWO_GATEWAYS};
-use crate::support::http::{Reply, Request};
+use crate::support::http::{Client, Reply, Request};
 use serde_json::Value;
+use std::net::SocketAddr;
 use std::process::Command;
 
 const PASSWORD: &str = "correct horse battery";
@@ -57,6 +59,15 @@ fn post(cluster: &Cluster, (gateway, cookie): (usize, &str), path: &str, body: &
 fn cookie(reply: &Reply) -> String {
     let header = reply.header("set-cookie").unwrap_or_else(|| panic!("no cookie: {}", reply.json));
     header.split(';').next().expect("a value").to_owned()
+}
+
+/// Opens the URL of a sign-in with a session at the provider. Returns the `code` and the `state` of the redirect.
+fn follow_sign_in(provider: SocketAddr, url: &str, session: &str) -> Value {
+    let url = url::Url::parse(url).expect("a URL");
+    let request = Request::new("GET", &url[url::Position::BeforePath..]).with("Cookie", session);
+    let reply = Client::new(provider).send(&request).expect("an answer");
+    let redirect = url::Url::parse(reply.header("location").expect("a redirect")).expect("a URL");
+    Value::from_iter(redirect.query_pairs().filter(|(name, _)| name == "code" || name == "state"))
 }
 
 fn user_of(cluster: &Cluster, cookie: &str) -> Value {

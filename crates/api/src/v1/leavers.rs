@@ -249,8 +249,7 @@ impl Endpoint for ResetStolenUser {
         let since = start_of_theft(since).ok_or_else(|| Invalid::new("since", "must not be in the future"))?;
         confirm_admin(context, password).await?;
 
-        let user = &self.handle;
-        let service = &context.api.service;
+        let (user, service) = (&self.handle, &context.api.service);
         let invited = (user, Mailing { is_wanted: false, address: None });
         let link = |link: TokenHash| CreatePasswordLink { user: user.clone(), link: link.into() };
         let suspended = service.has_suspensions().await?;

@@ -6,7 +6,6 @@ use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
-use crate::sign_in::checks;
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::kv::Result;
@@ -37,7 +36,6 @@ impl CreateToken {
     pub(crate) fn put(&self, context: &mut Context<'_, '_, '_>) -> Result<Done, Failure> {
         let Self { user, token, kind } = self;
         if **kind == TokenKind::Browser {
-            checks::end_pause(context, user)?;
             let mut browsers = accounts::tokens(context.store, user)?;
             browsers.retain(|token| token.kind == TokenKind::Browser);
             for old in browsers.iter().skip(BROWSERS_MAX - 1) {
@@ -80,8 +78,6 @@ impl Operation for CreateToken {
         )?;
         if let TokenKind::Webhook { channel } = &*self.kind {
             conversations::require_writable(store, channel, &self.user)?;
-        } else {
-            checks::require_admitted(store, &self.user)?;
         }
         let is_full = *self.kind != TokenKind::Browser && accounts::tokens(store, &self.user)?.len() >= TOKENS_MAX;
         if is_full { Err(Refusal::TooManyTokens.into()) } else { Ok(ChannelName::accounts()) }

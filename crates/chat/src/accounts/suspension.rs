@@ -7,11 +7,11 @@
 //! | --- | --- |
 //! | `a`, user | the account's suspension |
 //! | `t`, hash | a suspended token |
+//! | `p`, user | since when the user is paused (`suspensions/pauses.rs`) |
 //! | `w`, user | the person of single sign-on who waits for this account (`sign_in/waiting.rs`) |
 //! | `c`, user | nothing: an admin has confirmed that the account's email address identifies its owner |
 
 use crate::accounts::{self, Token};
-use crate::sign_in::checks;
 use crate::table::family::Family;
 use crate::table::keys::{self, compose, under};
 use crate::table::kv::Result;
@@ -91,6 +91,23 @@ pub(crate) fn delete(store: &mut Overlay<'_>, user: &UserName) {
     store.delete(key("a", user));
 }
 
+pub(crate) fn paused_at(store: &Overlay<'_>, user: &UserName) -> Result<Option<Timestamp>> {
+    store.read(&key("p", user))
+}
+
+pub(crate) fn is_paused(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
+    Ok(paused_at(store, user)?.is_some())
+}
+
+pub(crate) fn put_pause(store: &mut Overlay<'_>, user: &UserName, at: Timestamp) {
+    store.put(key("p", user), encode(&at));
+}
+
+/// Returns whether there was one.
+pub(crate) fn delete_pause(store: &mut Overlay<'_>, user: &UserName) -> Result<bool> {
+    store.delete_if_present(key("p", user))
+}
+
 /// Whether the account is disabled for good, and not only suspended.
 pub(crate) fn is_removed(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
     Ok(accounts::find(store, user)?.is_some_and(|account| account.is_disabled) && !exists(store, user)?)
@@ -125,8 +142,8 @@ fn cause_of(store: &Overlay<'_>, token: &Token) -> Result<Option<TokenCause>> {
         return Ok(Some(TokenCause::Maker(maker)));
     }
 
-    let is_paused = token.kind.acts_as_person() && checks::is_paused(store, &token.user)?;
-    Ok((is_paused || exists(store, &token.user)?).then_some(TokenCause::Account))
+    let awaits_sign_in = token.kind.acts_as_person() && is_paused(store, &token.user)?;
+    Ok((awaits_sign_in || exists(store, &token.user)?).then_some(TokenCause::Account))
 }
 
 /// Suspends or resumes a token, as its causes demand. `stolen` adds the cause of a theft.

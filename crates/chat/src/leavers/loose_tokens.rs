@@ -5,6 +5,7 @@ use crate::accounts::{self, Token};
 use crate::apps;
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
+use crate::sign_in::{identity, rules};
 use crate::table::failure::Failure;
 use crate::table::keys;
 use crate::table::kv::{Direction, Table};
@@ -18,8 +19,9 @@ use std::ops::ControlFlow;
 pub struct LooseTokens {
     /// Each removed person, with a token of another account that this person has made.
     pub known_to_leavers: Vec<(UserName, KnownSecret)>,
-    /// Always `None`. The programs of release 0.6.0 expect it in the answer.
-    of_provider: Option<Vec<Token>>,
+    /// The tokens of the people who sign in at the provider. `None` without single sign-on.
+    /// Only the programs of release 0.6.0 read them.
+    pub of_provider: Option<Vec<Token>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -45,13 +47,19 @@ impl Read for ReadLooseTokens {
         })?;
         lasting.sort_by_key(|token| token.id);
 
-        let mut found = LooseTokens::default();
+        let rules = rules::stored(store)?;
+        let mut found = LooseTokens { of_provider: rules.provider.is_some().then(Vec::new), ..LooseTokens::default() };
         for token in lasting {
             if let Some(maker) = store.read::<UserName>(&keys::token_maker(&token.user, token.id))?
                 && accounts::find(store, &maker)?.is_some_and(|account| account.is_disabled)
             {
                 let is_of_app = apps::exists(store, &token.user)?;
-                found.known_to_leavers.push((maker, KnownSecret { token, is_of_app, is_certain: true }));
+                found.known_to_leavers.push((maker, KnownSecret { token: token.clone(), is_of_app, is_certain: true }));
+            }
+            if let Some(tokens) = &mut found.of_provider
+                && identity::is_connected(store, &rules, &token.user)?
+            {
+                tokens.push(token);
             }
         }
         Ok(found)

@@ -15,4 +15,4 @@ pub(crate) mod link_notices;
 pub mod links;
 
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;

@@ -8,7 +8,7 @@ fn address(text: &str) -> EmailAddress {
     EmailAddress::new(text).expect("an address")
 }
 
-fn nonce(minute: u64) -> Nonce {
+pub(crate) fn nonce(minute: u64) -> Nonce {
     Nonce { random: [1; 16], at: Timestamp(minute * MINUTE_US) }
 }
 

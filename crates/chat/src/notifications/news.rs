@@ -3,6 +3,7 @@
 use super::audience::wants_missed_mail;
 use crate::access::ends;
 use crate::accounts::attributes::Profile;
+use crate::accounts::suspension;
 use crate::accounts::{self, Token};
 use crate::channels::conversations;
 use crate::inbox::rules::{Item, Reason};
@@ -11,7 +12,6 @@ use crate::jobs::Receiver;
 use crate::push::{self, Device};
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
-use crate::sign_in::checks;
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
@@ -163,7 +163,7 @@ impl Read for ReadNews {
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
         let Receiver { user, device } = &self.receiver;
         let Some(profile) = Profile::find(store, user)?.filter(|one| !one.account.is_disabled) else { return Ok(None) };
-        if ends::has_passed(store, profile.attributes.ends_at) || checks::is_paused(store, user)? {
+        if ends::has_passed(store, profile.attributes.ends_at) || suspension::is_paused(store, user)? {
             return Ok(None);
         }
 

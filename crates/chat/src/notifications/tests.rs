@@ -142,3 +142,22 @@ fn a_guests_date_ends_the_pushes_without_its_timer() {
     };
     assert_eq!([END - 1, END].map(is_told), [true, false]);
 }
+
+#[test]
+fn a_pause_of_single_sign_on_stops_the_pushes_and_keeps_the_device() {
+    let mut cluster = Cluster::team(14);
+    cluster.operate(crate::sign_in::tests::provider("first"));
+    cluster.operate(SignOn { visitor: crate::sign_in::tests::visitor(1, "kim").into() });
+    let session = CreateToken { user: user("kim"), token: token(21).into(), kind: TokenKind::Browser.into() };
+    let session = cluster.done("kim", Proof::Gateway, session);
+    let receiver = cluster.subscribes("kim", "https://push.example/1", Some(session));
+
+    let record = |verdict: ProviderVerdict| RecordProviderVerdict { user: user("kim"), verdict: verdict.into() };
+    let follows = cluster.operate(record(ProviderVerdict::SignedIn { refresh_token: None }));
+    assert!(cluster.notified(&receiver, Timestamp(0)).is_some());
+
+    cluster.operate(record(ProviderVerdict::Refused { follows }));
+    assert_eq!(cluster.notified(&receiver, Timestamp(0)), None);
+    let devices = cluster.read("operator", ReadAllDevices { after: None }).expect("reads");
+    assert!(devices[0].token.is_some(), "the job would remove a device whose session is gone");
+}

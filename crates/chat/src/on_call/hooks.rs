@@ -13,7 +13,7 @@ use crate::table::overlay::{Overlay, encode};
 use crate::timers::AccountNotice;
 use crate::types::events::Change;
 use crate::types::ids::TokenId;
-use crate::types::names::UserName;
+use crate::types::names::{ChannelName, UserName};
 use crate::types::old_rule::OldRule;
 use crate::types::on_call::StepTarget;
 use crate::types::time::Timestamp;
@@ -86,6 +86,16 @@ pub(crate) fn follow_suspension(context: &mut Context<'_, '_, '_>, user: &UserNa
         if team.named_people().any(|named| named == user) {
             on_call::request_review(context, team.id)?;
             context.emit(Change::OnCallChanged { channel: team.channel });
+        }
+    }
+    Ok(())
+}
+
+/// Like `follow_suspension`, for a person who can no longer read the alerts of this private channel.
+pub(crate) fn follow_lost_channel(context: &mut Context<'_, '_, '_>, channel: &ChannelName) -> Result<()> {
+    for team in on_call::all_teams(context.store)? {
+        if team.channel == *channel {
+            on_call::request_review(context, team.id)?;
         }
     }
     Ok(())

@@ -12,19 +12,25 @@ use crate::mail::addresses;
 use crate::mail::link_notices;
 use crate::ops::{
     Action, AddUser, AppChange, ChangeApp, ChangeFactor, ChangeOnCallTeam, ChangePager, ChangePasskeys, ChangeUser,
-    CreatePasswordLink, DisableUser, EraseProfile, NoteOnCall, OnCallNote, Post, PostPart, RemoveFile, ResetStolen,
-    ResetStolenSince, RevokeToken, RichPost, SetAccountAttribute, SetReach, SignOn, UseJoinLink, UsePasswordLink,
+    CreatePasswordLink, CreateToken, DisableUser, EraseProfile, NoteOnCall, OnCallNote, Post, PostPart, RemoveFile,
+    ResetStolen, ResetStolenSince, RevokeToken, RichPost, SetAccountAttribute, SetReach, SignOn, UseJoinLink,
+    UsePasswordLink,
 };
 use crate::provisioning::withheld;
 use crate::request::context::Context;
 use crate::request::reach;
 use crate::sign_in::factor::FactorChange;
+use crate::suspensions::pauses;
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::types::audit::AccountChange;
+use crate::types::caller::TokenKind;
+use crate::types::events::Change;
+use crate::types::feature::Feature;
 use crate::types::old_rule::OldRule;
 use crate::types::people::{PeopleAct, Reach};
 use crate::{accounts, alerts, drafts, guests, later, leavers, on_call, provisioning, sidebar, sign_in, team};
+use std::collections::BTreeSet;
 
 type Followed = Result<(), Failure>;
 
@@ -53,6 +59,18 @@ pub(super) fn end_passkeys_and_devices(used: &UsePasswordLink, context: &mut Con
     sign_in::remove_passkeys(context.store, context.user)?;
     on_call::hooks::follow_devices(context, context.user)?;
     link_notices::tell_of_use(context, &used.link)?;
+    end_own_pause(used, context)
+}
+
+/// The rule of the operation has refused a paused person who must sign in at the provider.
+pub(super) fn end_own_pause<O>(_: &O, context: &mut Context<'_, '_, '_>) -> Followed {
+    pauses::end(context, context.user).map(drop)
+}
+
+pub(super) fn end_pause_by_session(created: &CreateToken, context: &mut Context<'_, '_, '_>) -> Followed {
+    if *created.kind == TokenKind::Browser {
+        pauses::end(context, &created.user)?;
+    }
     Ok(())
 }
 
@@ -202,19 +220,28 @@ pub(super) fn follow_own_devices<O>(_: &O, context: &mut Context<'_, '_, '_>) ->
     Ok(on_call::hooks::follow_devices(context, context.user)?)
 }
 
-/// Several operations can remove or suspend a person, and each of them emits one of these events.
+/// Several operations can remove or suspend a person, or take them out of a channel, and each of them emits one of these events.
 fn follow_removals(context: &mut Context<'_, '_, '_>) -> Result<()> {
     let mut leavers = Vec::new();
     let mut suspended = Vec::new();
+    let mut left_channels = BTreeSet::new();
     for event in context.events.iter().rev().take_while(|event| event.at == context.at) {
         let change = event.change.account();
         if let Some(AccountChange::Disabled { user }) = change {
             leavers.push(user.clone());
         } else if let Some(AccountChange::People { user, act: PeopleAct::Suspended }) = change {
             suspended.push(user.clone());
+        } else if let Change::MemberRemoved { channel, .. } = &event.change
+            && channel.is_private()
+            && context.has(Feature::ReviewsOfMembers)
+        {
+            left_channels.insert(channel.clone());
         }
     }
 
+    for channel in &left_channels {
+        on_call::hooks::follow_lost_channel(context, channel)?;
+    }
     for user in suspended.iter().chain(&leavers) {
         on_call::hooks::name_known_sources(context.store, user)?;
     }

@@ -65,13 +65,13 @@ pub use crate::reactions::ops::*;
 pub use crate::request::operation::Done;
 pub use crate::retention::ops::*;
 pub use crate::sidebar::SaveSidebar;
-pub use crate::sign_in::checks::RecordProviderVerdict;
 pub use crate::sign_in::factor::ChangeFactor;
 pub use crate::sign_in::identity::SignOn;
 pub use crate::sign_in::rules::ChangeSignIn;
 pub use crate::sign_in::waiting::AwaitConfirmation;
 pub use crate::stars::ops::*;
 pub use crate::suspensions::ops::{BringBack, ConfirmPerson};
+pub use crate::suspensions::pauses::RecordProviderVerdict;
 pub use crate::suspensions::theft::ResetStolenSince;
 pub use crate::team::ChangeTeam;
 pub use crate::unread::ops::*;
@@ -266,7 +266,7 @@ operations! {
     CreatePasswordLink rule link_needs_access effect begin_recovery,
     DisableUser effect block_in_directory,
     SetPassword effect follow_own_devices,
-    CreateToken,
+    CreateToken rule unpaused_owner effect end_pause_by_session,
     RevokeToken effect end_devices_of_session,
     OpenConversation,
     AddMember,
@@ -286,7 +286,7 @@ operations! {
     BeginImport,
     Import,
     ImportFile,
-    UsePasswordLink effect end_passkeys_and_devices,
+    UsePasswordLink rule link_of_admin_if_paused effect end_passkeys_and_devices,
     ExpireAt,
     RecordAct,
     RecordImport,
@@ -380,7 +380,7 @@ operations! {
     ClosePoll,
     ChangeBookmarks,
     ChangePasskeys effect follow_devices_of_passkeys,
-    UsePasskey,
+    UsePasskey rule unpaused_caller effect end_own_pause,
     ImportMarks,
     PostFromHost,
     SetWebhookSecret,

@@ -10,11 +10,13 @@ use crate::channels::conversations::ChannelChange;
 use crate::mail::addresses::EmailChange;
 use crate::ops::{
     Action, AddDevice, AddGuest, AddUser, AppChange, ChangeApp, ChangeChannel, ChangeEmail, ChangeOnCallTeam,
-    ChangeUser, CreatePasswordLink, DeleteMessage, EditMessage, LimitApp, OnCallChange, RemoveChannel, RequestReset,
-    ResetStolen, ResetStolenSince, RichEdit, SetAccountAttribute, SignOn, UseJoinLink,
+    ChangeUser, CreatePasswordLink, CreateToken, DeleteMessage, EditMessage, LimitApp, OnCallChange, RemoveChannel,
+    RequestReset, ResetStolen, ResetStolenSince, RichEdit, SetAccountAttribute, SignOn, UseJoinLink, UsePasskey,
+    UsePasswordLink,
 };
 use crate::request::operation::Operation;
 use crate::request::reach::{self, Reader};
+use crate::suspensions::pauses;
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::overlay::Overlay;
@@ -52,6 +54,18 @@ pub(super) fn check(action: &Action, store: &Overlay<'_>, user: &UserName, versi
     }
     action.check_reach(store, user)?;
     action.check_rule(store, user)
+}
+
+pub(super) fn unpaused_owner(create: &CreateToken, store: &Overlay<'_>, _: &UserName) -> Checked {
+    if create.kind.acts_as_person() { pauses::require_admitted(store, &create.user) } else { Ok(()) }
+}
+
+pub(super) fn unpaused_caller(_: &UsePasskey, store: &Overlay<'_>, user: &UserName) -> Checked {
+    pauses::require_admitted(store, user)
+}
+
+pub(super) fn link_of_admin_if_paused(used: &UsePasswordLink, store: &Overlay<'_>, _: &UserName) -> Checked {
+    pauses::require_admitting_link(store, &used.link)
 }
 
 pub(super) fn free_handle_of_user(add: &AddUser, store: &Overlay<'_>, _: &UserName) -> Checked {

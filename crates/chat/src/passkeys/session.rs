@@ -64,7 +64,6 @@ impl UsePasskey {
         known.is_synced = assertion.is_synced;
         passkey.used_at = Some(wall);
 
-        sign_in::checks::require_admitted(store, user)?;
         let works = PasskeyUse::of(store, user)?;
         require(works != PasskeyUse::Never, PasskeyRefusal::Off.into())?;
         if works == PasskeyUse::InOutage {

@@ -4,7 +4,7 @@
 //! change its owner.
 
 use super::rules::{self, SignInRules};
-use super::{address, checks, ensure, factor, key, record, remove_passkeys, waiting};
+use super::{address, confirmations, ensure, factor, key, record, remove_passkeys, waiting};
 use crate::accounts::attributes::AccountAttribute;
 use crate::accounts::{self, Record, attributes, audit};
 use crate::mail::{addresses, links};
@@ -71,7 +71,7 @@ pub(crate) fn is_connected(store: &Overlay<'_>, rules: &SignInRules, user: &User
 }
 
 /// The first connected users after this one, by name.
-pub(super) fn connected_users(store: &Overlay<'_>, after: Option<&UserName>, limit: usize) -> Result<Vec<UserName>> {
+pub(crate) fn connected_users(store: &Overlay<'_>, after: Option<&UserName>, limit: usize) -> Result<Vec<UserName>> {
     let rules = rules::stored(store)?;
     let range = under(&compose(Family::SignIn, &["u"], None), after.map(|user| key("u", user.as_str())));
     let mut users = Vec::new();
@@ -98,7 +98,7 @@ pub(crate) fn disconnect(store: &mut Overlay<'_>, user: &UserName) -> Result<()>
         store.delete(subject_key(&identity.subject));
         store.delete(key("u", user.as_str()));
     }
-    checks::forget_confirmation(store, user)
+    confirmations::forget(store, user)
 }
 
 /// Whether the allowed domains and groups do not apply to the user.
@@ -260,11 +260,11 @@ impl Visitor {
     fn connect(&self, store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
         if let Some(earlier) = owner(store, &self.subject)? {
             store.delete(key("u", earlier.as_str()));
-            checks::forget_confirmation(store, &earlier)?;
+            confirmations::forget(store, &earlier)?;
         }
         if let Some(replaced) = find(store, user)? {
             store.delete(subject_key(&replaced.subject));
-            checks::forget_confirmation(store, user)?;
+            confirmations::forget(store, user)?;
             remove_passkeys(store, user)?;
             accounts::revoke_all(store, user, TokenKind::is_of_session)?;
         }

@@ -9,17 +9,16 @@
 //! | `f`, user | the user's second factor |
 //! | `u`, user | the user's identity at the provider |
 //! | `a`, user | the address that the provider gave at the user's last sign-in |
-//! | `p`, user | since when the user is paused (`checks.rs`) |
 //! | `s`, subject | the user with this identity |
 
 mod address;
-pub mod checks;
+pub mod confirmations;
 pub mod factor;
 pub mod identity;
 pub mod rules;
 pub mod waiting;
 
-use crate::accounts::{self, Account, attributes, audit};
+use crate::accounts::{self, Account, attributes, audit, suspension};
 use crate::mail::addresses;
 use crate::request::context::Context;
 use crate::request::operation::Done;
@@ -55,7 +54,7 @@ fn key(kind: &str, name: &str) -> Vec<u8> {
     compose(Family::SignIn, &[kind, name], None)
 }
 
-fn ensure(is_fine: bool, refusal: SignInRefusal) -> Result<(), Failure> {
+pub(crate) fn ensure(is_fine: bool, refusal: SignInRefusal) -> Result<(), Failure> {
     require(is_fine, Refusal::SignIn(refusal))
 }
 
@@ -72,7 +71,8 @@ pub(crate) fn record(
 pub(crate) fn disable(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<()> {
     context.store.delete(key("f", user.as_str()));
     remove_passkeys(context.store, user)?;
-    checks::forget(context.store, user)?;
+    confirmations::forget(context.store, user)?;
+    suspension::delete_pause(context.store, user)?;
     let known = attributes::of(context.store, user)?;
     if let Some(address) = known.email.or(known.new_email) {
         addresses::mark_removed(context, &address, user);

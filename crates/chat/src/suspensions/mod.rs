@@ -5,8 +5,10 @@
 //!
 //! This folder has the admins' operations and their list. The records are in `accounts/suspension.rs`, and the changes
 //! of state in `leavers/suspend.rs`. The directory's part is in `provisioning/returns.rs`.
+//! `pauses` has the milder state of a person whom single sign-on no longer confirms.
 
 pub mod ops;
+pub mod pauses;
 pub mod reads;
 pub mod theft;
 

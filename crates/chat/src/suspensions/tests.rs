@@ -286,6 +286,20 @@ fn a_theft_suspends_what_the_account_has_opened_since_and_what_those_have_opened
 }
 
 #[test]
+fn a_resumed_person_lacks_the_admin_role_that_a_thief_has_granted() {
+    let mut cluster = team_with_kim(14);
+    let since = cluster.at + 1;
+    cluster.by("kim", ChangeUser { user: user("bob"), change: UserChange::Admin(true).into() }).expect("an admin");
+    cluster.by("kim", CreatePasswordLink { user: user("ada"), link: token(43).into() }).expect("a link");
+
+    reset_stolen(&mut cluster, "kim", since);
+    for name in ["ada", "bob"] {
+        cluster.operate(BringBack { user: user(name) });
+    }
+    assert_eq!(["ada", "bob", "kim"].map(|name| profile(&cluster, name).account.is_admin), [true, false, true]);
+}
+
+#[test]
 fn a_theft_spares_the_admin_who_reports_it_and_reaches_those_who_used_the_thiefs_join_link() {
     let mut cluster = team_with_kim(14);
     let since = Timestamp(cluster.at + 1);

@@ -1,10 +1,11 @@
-//! Throws a thief out of an account, and suspends all that the thief may have opened with it.
+//! Throws a thief out of an account, suspends all that the thief may have opened with it, and takes back the powers that
+//! the thief has granted: admin roles, receivers of rings, and pauses of alert sources.
 //!
-//! One operation does both, so the thief cannot open another account in between. The suspended accounts lose their
+//! One operation does all of it, so the thief cannot open another account in between. The suspended accounts lose their
 //! credentials at once. So none of these can return, by whichever way an account is resumed.
 
 use crate::accounts::audit::{self, AuditEntry};
-use crate::accounts::ops::CreatePasswordLink;
+use crate::accounts::ops::{CreatePasswordLink, set_admin};
 use crate::accounts::suspension::{self, SuspensionReason};
 use crate::leavers::stolen::{self, ResetStolen};
 use crate::leavers::suspend;
@@ -17,9 +18,11 @@ use crate::table::failure::Failure;
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
+use crate::timers::AccountNotice;
 use crate::types::audit::AccountChange;
 use crate::types::ids::TokenId;
-use crate::types::names::{ChannelName, UserName};
+use crate::types::names::{ChannelName, Label, UserName};
+use crate::types::on_call::OnCallAct;
 use crate::types::people::PeopleAct;
 use crate::types::sign_in::SignInAct;
 use crate::types::time::Timestamp;
@@ -70,6 +73,10 @@ struct Opened {
     tokens: Vec<(UserName, TokenId)>,
     /// Whether the thief has made the team's present join link.
     has_join_link: bool,
+    admins: BTreeSet<UserName>,
+    /// The settings of on call whose present values the thief has chosen.
+    ring_settings: BTreeSet<Label>,
+    has_paused_source: bool,
 }
 
 impl Opened {
@@ -80,9 +87,8 @@ impl Opened {
             let is_by_thief = by == stolen || opened.accounts.contains(by);
             let has_joined = matches!(change, AccountChange::Added { user, .. } if user == by);
 
-            if let AccountChange::JoinLinkSet { is_on } = change {
-                opened.has_join_link = *is_on && is_by_thief;
-            } else if is_by_thief && let AccountChange::TokenCreated { user, id, .. } = change {
+            opened.note_grant(change, is_by_thief);
+            if is_by_thief && let AccountChange::TokenCreated { user, id, .. } = change {
                 opened.tokens.push((user.clone(), *id));
             } else if (is_by_thief || (has_joined && opened.has_join_link))
                 && let Some(user) = opened_account(change)
@@ -93,6 +99,45 @@ impl Opened {
             }
         }
         opened
+    }
+
+    /// A later change by somebody else replaces the thief's.
+    fn note_grant(&mut self, change: &AccountChange, is_by_thief: bool) {
+        match change {
+            AccountChange::JoinLinkSet { is_on } => self.has_join_link = *is_on && is_by_thief,
+            AccountChange::Added { user, is_admin } | AccountChange::RoleChanged { user, is_admin } => {
+                set_membership(&mut self.admins, user, *is_admin && is_by_thief);
+            }
+            AccountChange::OnCall { act: OnCallAct::SettingChanged, name: Some(name), .. } => {
+                set_membership(&mut self.ring_settings, name, is_by_thief);
+            }
+            AccountChange::OnCall { act: OnCallAct::SourcePaused, .. } => self.has_paused_source |= is_by_thief,
+            _ => {}
+        }
+    }
+
+    fn take_back_grants(&self, context: &mut Context<'_, '_, '_>, stolen: &UserName) -> Result<(), Failure> {
+        for user in self.admins.intersection(&self.accounts) {
+            if accounts::find(context.store, user)?.is_some_and(|account| account.is_admin) {
+                set_admin(context, user, false)?;
+            }
+        }
+
+        if on_call::ops::remove_receivers(context, &self.ring_settings)? {
+            AccountNotice::RingSettingsRemoved(stolen.clone()).tell_admins(context.store);
+        }
+        if self.has_paused_source {
+            on_call::ops::resume_all_sources(context)?;
+        }
+        Ok(())
+    }
+}
+
+fn set_membership<T: Clone + Ord>(set: &mut BTreeSet<T>, item: &T, is_member: bool) {
+    if is_member {
+        set.insert(item.clone());
+    } else {
+        set.remove(item);
     }
 }
 
@@ -150,6 +195,7 @@ impl Operation for ResetStolenSince {
         let spared = [context.user, &UserName::webhook(), &UserName::own_bot()];
         let opened = Opened::find(&entries_since(context.store, self.since)?, stolen, &spared);
 
+        opened.take_back_grants(context, stolen)?;
         for user in &opened.accounts {
             if accounts::find(context.store, user)?.is_some() && !suspension::is_removed(context.store, user)? {
                 suspend_account(context, user, stolen)?;

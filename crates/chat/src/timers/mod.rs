@@ -81,6 +81,8 @@ pub enum AccountNotice {
     PeopleWait,
     /// For all admins: this user, who must no longer act, knows the secret of this source of alerts.
     SourceKnown(UserName, SourceId, Label),
+    /// For all admins: the reset of this stolen account has removed the webhook or Pushover from the settings of on call.
+    RingSettingsRemoved(UserName),
 }
 
 impl AccountNotice {

@@ -23,6 +23,8 @@ pub enum Feature {
     RestartedPolicies,
     /// A sender's end holds for the members that it has listed last, whatever their times and cohorts are.
     OwnEnds,
+    /// An on-call team reviews its alerts when somebody leaves its private channel.
+    ReviewsOfMembers,
     /// A keyword in a reply lets its user follow the thread, as a mention does.
     KeywordsInReplies,
     /// A directory suspends an account instead of removing it, and only an admin opens a closed or unconfirmed account.
@@ -35,7 +37,7 @@ impl Feature {
         match self {
             Self::LogReports | Self::ExpiredThreads | Self::ExplicitChannels | Self::GuardedPeerPorts => 14,
             Self::AcknowledgementTimeouts | Self::RestartedPolicies | Self::OwnEnds | Self::KeywordsInReplies => 14,
-            Self::Suspensions => 14,
+            Self::Suspensions | Self::ReviewsOfMembers => 14,
         }
     }
 

@@ -67,6 +67,13 @@ async fn tell_person(
                 language.text("Somebody cannot sign in until an admin confirms who they are. Decide here:", &[]);
             (format!("people-wait-{minute}"), format!("{words} {}/admin/people", api.url))
         }
+        AccountNotice::RingSettingsRemoved(stolen) => {
+            let words = language.text(
+                "The stolen account of {user} had set the webhook or Pushover for on call, so that setting is removed. If it was your team’s own, set it again.",
+                &[("user", stolen.as_str())],
+            );
+            (format!("ring-settings-{minute}"), words)
+        }
         AccountNotice::SourceKnown(maker, id, name) => {
             let name = literal(name.as_str());
             let words = language.text(

@@ -1,4 +1,4 @@
-//! What the sign-in and the daily check of single sign-on share.
+//! The steps that the sign-in and the daily check of single sign-on share.
 
 use super::{ClientService, operator};
 use crate::error::ServiceError;

@@ -1,6 +1,6 @@
 //! Debian's Glewlwyd on loopback, with its own database. It requires PKCE.
 
-use super::{CLIENT_SECRET, PASSWORD, cookie, output};
+use super::{CLIENT_SECRET, PASSWORD, cookie, follow_sign_in, output};
 use crate::support::gate;
 use crate::support::http::{Client, Reply, Request};
 use crate::support::process::Helper;
@@ -93,18 +93,13 @@ impl Glewlwyd {
         self.sign_in("admin", "password")
     }
 
-    /// Opens the URL of a sign-in as robert, and returns the `code` and the `state` of the redirect.
+    /// Opens the URL of a sign-in as robert.
     pub fn authorize(&self, url: &str) -> Value {
-        let path = format!("{}&g_continue", &url[url.find("/api/").expect("a path")..]);
-        let session = self.sign_in("robert", PASSWORD);
-        let request = Request::new("GET", &path).with("Cookie", &session);
-        let reply = Client::new(self.address).send(&request).expect("an answer");
-        let redirect = url::Url::parse(reply.header("location").expect("a redirect")).expect("a URL");
-        Value::from_iter(redirect.query_pairs().filter(|(name, _)| name == "code" || name == "state"))
+        follow_sign_in(self.address, &format!("{url}&g_continue"), &self.sign_in("robert", PASSWORD))
     }
 
-    pub fn disable_robert(&self) {
-        self.send(&self.admin(), "PUT", "/api/user/robert", &json!({ "enabled": false }));
+    pub fn delete_robert(&self) {
+        self.send(&self.admin(), "DELETE", "/api/user/robert", &json!({}));
     }
 
     fn fill(&self, redirects: &[String]) {

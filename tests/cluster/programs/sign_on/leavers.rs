@@ -1,18 +1,21 @@
 //! The daily check at the provider notices a leaver, and an outage locks nobody out.
 
 use super::glewlwyd::Glewlwyd;
+use super::lemonldap::LemonLdap;
 use super::provider::{Grants, Provider};
 use super::tokens::{begin, finish};
 use super::{PASSWORD, audited, cookie, link_secret, post, run, set_provider, team, user_of};
-use crate::support::gate::eventually;
+use crate::support::browser::{Browser, LAPTOP};
+use crate::support::element::{button, css, field};
 use crate::support::harness::Cluster;
 use crate::support::http::Request;
+use crate::support::page::{picture, text};
 use crate::support::peer_port::as_gateway;
 use lockstep_actors::wall_clock::now;
 use lockstep_parse::instants::DAY_US;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_settings::Settings;
-use serde_json::json;
+use serde_json::{Value, json};
 
 /// Runs the check as a gateway would after these days. The error is the job's failure.
 fn check_after(cluster: &Cluster, days: u64) -> Result<(), String> {
@@ -30,6 +33,10 @@ fn is_admitted(cluster: &Cluster, (header, value): (&str, &str)) -> bool {
     let status = cluster.insist(&Request::new("GET", "/v1/channels").with(header, value)).status;
     assert!([200, 401].contains(&status), "{status}");
     status == 200
+}
+
+fn is_admitted_after(cluster: &Cluster, session: &str, days: u64) -> Result<bool, String> {
+    check_after(cluster, days).map(|()| is_admitted(cluster, ("Cookie", session)))
 }
 
 fn team_with(grants: Grants) -> (Cluster, Provider) {
@@ -73,8 +80,7 @@ fn without_a_refresh_token_a_person_is_paused_after_a_week() {
     let (cluster, provider) = &team_with(Grants::default());
     let session = sign_in(cluster, provider);
 
-    let is_admitted_after = |days| check_after(cluster, days).map(|()| is_admitted(cluster, ("Cookie", &session)));
-    assert_eq!([6, 7].map(is_admitted_after), [Ok(true), Ok(false)]);
+    assert_eq!([6, 7].map(|days| is_admitted_after(cluster, &session, days)), [Ok(true), Ok(false)]);
 }
 
 #[test]
@@ -102,19 +108,60 @@ fn a_sign_in_asks_for_offline_access_and_offers_a_fallback_without_it() {
 }
 
 #[test]
-#[ignore = "needs Glewlwyd"]
-fn a_person_whom_glewlwyd_disables_is_paused() {
-    let cluster = &team();
-    let provider = Glewlwyd::start(&[format!("http://{}/sso", cluster.client_ports[0])]);
-    set_provider(cluster, &provider.issuer, "--anyone --trust-addresses");
+#[ignore = "needs Chromium"]
+fn the_web_app_sends_a_paused_person_to_the_provider_and_tries_again_without_offline_access() {
+    let (cluster, provider) = &team_with(Grants::default());
+    post(cluster, (0, ""), "/v1/password", &json!({ "secret": link_secret(cluster, "bob"), "password": PASSWORD }));
+    let session = sign_in(cluster, provider);
+    assert_eq!(is_admitted_after(cluster, &session, 7), Ok(false));
+
+    let (browser, home) = (&mut Browser::start(LAPTOP), format!("http://{}", cluster.client_ports[0]));
+    browser.open(&home);
+    browser.click(button("Use a password instead"));
+    browser.fill(field("signin", "handle"), "bob");
+    browser.fill(field("signin", "password"), PASSWORD);
+    browser.wait_for(css("body").showing("Your account is paused"));
+    picture(browser, "sso-paused");
+
+    browser.open(&home);
+    browser.click(button("Continue with Acme"));
+    assert!(text(browser, "sso-failure").contains("reached_without_offline_access"));
+}
+
+/// `authorize` is the person's visit at a real provider.
+fn sign_in_through(cluster: &Cluster, authorize: impl Fn(&str) -> Value) -> String {
     let begun = post(cluster, (0, ""), "/v1/sso", &json!({}));
-    let answer = provider.authorize(begun.json["url"].as_str().expect("a URL"));
-    let session = cookie(&finish(cluster, (cookie(&begun), answer)));
+    cookie(&finish(cluster, (cookie(&begun), authorize(begun.json["url"].as_str().expect("a URL")))))
+}
 
-    assert_eq!(check_after(cluster, 30), Ok(()));
-    assert!(is_admitted(cluster, ("Cookie", &session)), "the provider has confirmed bob");
+fn redirect(cluster: &Cluster) -> String {
+    format!("http://{}/sso", cluster.client_ports[0])
+}
 
-    provider.disable_robert();
-    assert_eq!(check_after(cluster, 1), Ok(()));
-    eventually("the pause", || (!is_admitted(cluster, ("Cookie", &session))).then_some(()));
+#[test]
+#[ignore = "needs LemonLDAP::NG"]
+fn a_person_whom_lemonldap_no_longer_knows_is_paused_within_a_day() {
+    let cluster = &team();
+    let provider = LemonLdap::start(&redirect(cluster));
+    set_provider(cluster, &provider.issuer, "--domain example.org --trust-addresses --scope offline_access");
+    let session = sign_in_through(cluster, |url| provider.authorize(url));
+    assert_eq!(is_admitted_after(cluster, &session, 30), Ok(true));
+
+    provider.delete_robert();
+    assert_eq!(is_admitted_after(cluster, &session, 1), Ok(false));
+}
+
+/// Glewlwyd refuses the refresh token with status 400, but names no error.
+#[test]
+#[ignore = "needs Glewlwyd"]
+fn a_person_whom_glewlwyd_no_longer_knows_is_reported_and_paused_after_a_week() {
+    let cluster = &team();
+    let provider = Glewlwyd::start(&[redirect(cluster)]);
+    set_provider(cluster, &provider.issuer, "--domain example.org --trust-addresses");
+    let session = sign_in_through(cluster, |url| provider.authorize(url));
+    assert_eq!(is_admitted_after(cluster, &session, 30), Ok(true));
+
+    provider.delete_robert();
+    assert!(is_admitted_after(cluster, &session, 1).is_err_and(|cause| cause.contains("did not confirm bob")));
+    assert_eq!(is_admitted_after(cluster, &session, 7), Ok(false));
 }

@@ -4,13 +4,14 @@
 
 use crate::support::gate;
 use actix_web::dev::ServerHandle;
-use actix_web::{App, HttpRequest, HttpServer, web};
+use actix_web::{App, HttpRequest, HttpResponse, HttpServer, web};
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD as BASE64, Engine as _};
 use rcgen::{KeyPair, PKCS_ED25519, SigningKey as _};
 use serde_json::{Value, json};
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
 use std::thread::JoinHandle;
+use url::form_urlencoded;
 
 #[derive(Default)]
 pub struct Grants {
@@ -69,6 +70,14 @@ fn answer((issuer, key): &(String, String), grants: &Mutex<Grants>, path: &str, 
     }
 }
 
+/// Sends the browser back with an error, whose name shows whether it has asked for offline access.
+fn refuse_sign_in(query: &str) -> HttpResponse {
+    let (_, redirect) =
+        form_urlencoded::parse(query.as_bytes()).find(|(name, _)| name == "redirect_uri").expect("a URL");
+    let error = if query.contains("offline_access") { "invalid_scope" } else { "reached_without_offline_access" };
+    HttpResponse::Found().insert_header(("Location", format!("{redirect}?error={error}"))).finish()
+}
+
 impl Provider {
     pub fn start() -> Self {
         let address = gate::free_address();
@@ -81,7 +90,10 @@ impl Provider {
         let grants = Arc::<Mutex<Grants>>::default();
         let shared = grants.clone();
         let serve = move |request: HttpRequest, form: String| {
-            std::future::ready(answer(&public, &shared, request.path(), &form).to_string())
+            std::future::ready(match request.path() {
+                "/auth" => refuse_sign_in(request.query_string()),
+                path => HttpResponse::Ok().body(answer(&public, &shared, path, &form).to_string()),
+            })
         };
         let server = HttpServer::new(move || App::new().default_service(web::to(serve.clone())));
         let running = server.workers(1).disable_signals().bind(address).expect("a port").run();

@@ -30,7 +30,7 @@ parameters! {
     /// Turns the caller's rings by mail on or off.
     pub(super) struct Change {}
 
-    /// Adds a device that rings for the caller. It outlives the session, and ends with a new password unless that keeps it.
+    /// Adds a device that rings for the caller. It outlives the session and a change of password, but not a reset.
     pub(super) struct Add {}
 
     /// Ends the rings to a device.

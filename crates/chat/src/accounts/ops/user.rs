@@ -5,7 +5,6 @@ use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
-use crate::sign_in::checks;
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::kv::Result;
@@ -206,15 +205,13 @@ impl Operation for UsePasswordLink {
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
-        let link = accounts::token(store, &self.link)?.ok_or(Refusal::Unauthenticated)?;
+        require(accounts::token(store, &self.link)?.is_some(), Refusal::Unauthenticated)?;
         accounts::require_active(store, user)?;
-        checks::require_admitting_link(store, &link)?;
         Ok(ChannelName::accounts())
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
-        checks::end_pause(context, context.user)?;
         set_password(context, &self.password, Devices::Removed)
     }
 }

@@ -62,3 +62,56 @@ fn the_admins_learn_which_sources_a_leaver_knows() {
         timers.into_iter().filter(|timer| matches!(&timer.task, Task::Tell(to, _) if *to == UserName::operator()));
     assert_eq!(Vec::from_iter(for_admins.map(|timer| timer.task)), [Task::Tell(UserName::operator(), notice.into())]);
 }
+
+#[test]
+fn the_acknowledgement_of_a_person_who_leaves_the_private_channel_ends() {
+    for (version, rings) in [(13, false), (14, true)] {
+        let mut night = Night::new();
+        night.cluster.upgrade(version);
+        let id = night.fire("a");
+        night.acknowledge("eve", id, None);
+        night.pass(1);
+
+        night.by("eve", RemoveMember { channel: night.channel.clone(), member: user("eve") });
+        night.pass(1);
+        assert_eq!(night.is_rung("bob"), rings, "version {version}");
+    }
+}
+
+fn reset_stolen(night: &mut Night, name: &str) {
+    let link = CreatePasswordLink { user: user(name), link: token(99).into() }.into();
+    night.cluster.operate(ResetStolenSince { link, since: Timestamp(0) });
+}
+
+#[test]
+fn a_theft_removes_the_webhook_of_on_call_only_if_the_thief_has_set_it_last() {
+    for (setters, is_removed) in [(["operator", "ada"], true), (["ada", "operator"], false)] {
+        let mut night = Night::new();
+        night.cluster.upgrade(14);
+        for by in setters {
+            let webhook = (Packed(format!("https://{by}.example").into_bytes()), Packed(vec![b'x'; 32]));
+            let change = ChangeOnCallSettings { change: OnCallSetting::Webhook(Some(webhook)).into() };
+            night.cluster.done(by, Proof::Operator, change);
+        }
+
+        reset_stolen(&mut night, "ada");
+        let settings = crate::on_call::settings(&crate::Overlay::new(&night.cluster.disk)).expect("reads");
+        let timers = night.cluster.read("operator", ReadTimers { after: None }).expect("reads");
+        let notice = Task::Tell(UserName::operator(), AccountNotice::RingSettingsRemoved(user("ada")).into());
+        assert_eq!([settings.webhook_url.is_none(), timers.iter().any(|timer| timer.task == notice)], [is_removed; 2]);
+    }
+}
+
+#[test]
+fn a_theft_ends_the_thiefs_pause_of_a_source() {
+    let mut night = Night::new();
+    night.cluster.upgrade(14);
+    let now = super::second(0);
+    let pause = OnCallChange::Pause { id: night.source, until: Some(super::second(3_000)), now };
+    night.by("ada", ChangeOnCallTeam { team: night.team, change: pause.into() });
+    assert_eq!(rung_by(&mut night, "a"), []);
+
+    reset_stolen(&mut night, "ada");
+    night.pass(1);
+    assert!(night.is_rung("bob"));
+}

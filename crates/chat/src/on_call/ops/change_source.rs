@@ -114,6 +114,19 @@ pub(super) fn apply(
     Ok(on_call::request_review(context, team.id)?)
 }
 
+pub(crate) fn resume_all_sources(context: &mut Context<'_, '_, '_>) -> Result<(), Failure> {
+    for team in on_call::all_teams(context.store)? {
+        for mut source in sources::sources_of(context.store, team.id)? {
+            if source.paused_until.take().is_some_and(|until| until > context.wall) {
+                on_call::put_source(context.store, &source);
+                audit(context, Some(&team), OnCallAct::SourceResumed, Some(source.name))?;
+                on_call::request_review(context, team.id)?;
+            }
+        }
+    }
+    Ok(())
+}
+
 fn edit(store: &mut Overlay<'_>, source: &mut AlertSource, change: &OnCallChange) -> Result<OnCallAct, Failure> {
     if let OnCallChange::Pause { until, .. } = change {
         source.paused_until = *until;

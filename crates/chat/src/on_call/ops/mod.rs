@@ -9,10 +9,12 @@ mod password;
 mod settings;
 
 pub use add_team::{AddOnCallTeam, NewOnCallTeam};
+pub(crate) use change_source::resume_all_sources;
 pub use change_team::{ChangeOnCallTeam, OnCallChange};
 pub use note::{DeviceNews, NoteOnCall, OnCallNote};
 pub use pager::{ChangePager, PagerChange};
 pub use password::SetPasswordKeepingDevices;
+pub(crate) use settings::remove_receivers;
 pub use settings::{ChangeOnCallSettings, OnCallSetting};
 
 use crate::accounts;

@@ -14,6 +14,7 @@ use crate::types::on_call::OnCallAct;
 use crate::types::packed::Packed;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// `None` removes a setting. Stored: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -42,6 +43,40 @@ impl OnCallSetting {
             Self::WebhookCounts(_) => "webhook_counts",
         }
     }
+
+    fn store(&self, context: &mut Context<'_, '_, '_>) -> Result<(), Failure> {
+        let mut settings = on_call::settings(context.store)?;
+        match self.clone() {
+            OnCallSetting::Pushover(token) => settings.pushover_token = token,
+            OnCallSetting::PushoverUrl(url) => {
+                if url != settings.pushover_url {
+                    settings.pushover_token = None;
+                }
+                settings.pushover_url = url;
+            }
+            OnCallSetting::Webhook(webhook) => (settings.webhook_url, settings.webhook_secret) = webhook.unzip(),
+            OnCallSetting::NtfyServers(urls) => settings.ntfy_servers = urls,
+            OnCallSetting::MonthlyTest(due_at) => on_call::set_monthly(context.store, due_at)?,
+            OnCallSetting::WebhookCounts(is_on) => settings.webhook_counts = is_on,
+        }
+
+        context.store.put(key(Family::OnCallSettings), encode(&settings));
+        audit(context, None, OnCallAct::SettingChanged, Label::new(self.name()).ok())?;
+        Ok(())
+    }
+}
+
+/// Removes those of the named settings that send rings out, with which their receiver can also acknowledge alerts.
+///
+/// Returns whether one of them was set.
+pub(crate) fn remove_receivers(context: &mut Context<'_, '_, '_>, names: &BTreeSet<Label>) -> Result<bool, Failure> {
+    let before = on_call::settings(context.store)?;
+    for removal in [OnCallSetting::Webhook(None), OnCallSetting::PushoverUrl(None), OnCallSetting::Pushover(None)] {
+        if names.iter().any(|name| name.as_str() == removal.name()) {
+            removal.store(context)?;
+        }
+    }
+    Ok(on_call::settings(context.store)? != before)
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -104,24 +139,7 @@ impl Operation for ChangeOnCallSettings {
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
-
-        let mut settings = on_call::settings(context.store)?;
-        match (*self.change).clone() {
-            OnCallSetting::Pushover(token) => settings.pushover_token = token,
-            OnCallSetting::PushoverUrl(url) => {
-                if url != settings.pushover_url {
-                    settings.pushover_token = None;
-                }
-                settings.pushover_url = url;
-            }
-            OnCallSetting::Webhook(webhook) => (settings.webhook_url, settings.webhook_secret) = webhook.unzip(),
-            OnCallSetting::NtfyServers(urls) => settings.ntfy_servers = urls,
-            OnCallSetting::MonthlyTest(due_at) => on_call::set_monthly(context.store, due_at)?,
-            OnCallSetting::WebhookCounts(is_on) => settings.webhook_counts = is_on,
-        }
-
-        context.store.put(key(Family::OnCallSettings), encode(&settings));
-        audit(context, None, OnCallAct::SettingChanged, Label::new(self.change.name()).ok())?;
+        self.change.store(context)?;
         Ok(context.done())
     }
 }

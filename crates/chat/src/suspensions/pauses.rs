@@ -4,8 +4,7 @@
 //! such as an expired refresh token. So alerts still ring, webhooks still post, and the person ends the pause themselves
 //! by signing in at the provider. A password or a passkey does not end it, because a leaver still has those.
 
-use super::{Concealed, ensure, identity, key, record, rules};
-use crate::accounts::Token;
+use crate::accounts::{self, suspension};
 use crate::leavers::suspend::settle_tokens;
 use crate::mail::links;
 use crate::request::context::Context;
@@ -13,85 +12,47 @@ use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
+use crate::sign_in::confirmations::{self, Confirmation, RefreshToken};
+use crate::sign_in::{self, ensure, identity, rules};
 use crate::table::failure::{Failure, require};
-use crate::table::family::Family;
-use crate::table::keys::{self, compose};
+use crate::table::keys;
 use crate::table::kv::Result;
-use crate::table::overlay::{Overlay, encode};
+use crate::table::overlay::Overlay;
+use crate::types::caller::TokenHash;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::refusal::Refusal;
 use crate::types::sign_in::{SignInAct, SignInRefusal};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-pub type RefreshToken = Concealed<String>;
-
-/// The last time at which the provider has confirmed a person.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Confirmation {
-    pub at: Timestamp,
-    pub refresh_token: Option<RefreshToken>,
-}
-
-fn confirmation_key(user: &UserName) -> Vec<u8> {
-    compose(Family::ProviderConfirmation, &[user.as_str()], None)
-}
-
-fn pause_key(user: &UserName) -> Vec<u8> {
-    key("p", user.as_str())
-}
-
-fn confirmation(store: &Overlay<'_>, user: &UserName) -> Result<Option<Confirmation>> {
-    store.read(&confirmation_key(user))
-}
-
-/// Keeps the stored refresh token if there is no new one, because some providers issue it only once.
-fn confirm(context: &mut Context<'_, '_, '_>, user: &UserName, new: Option<&RefreshToken>) -> Result<()> {
-    let old = confirmation(context.store, user)?.and_then(|old| old.refresh_token);
-    let confirmation = Confirmation { at: context.wall, refresh_token: new.cloned().or(old) };
-    context.store.put(confirmation_key(user), encode(&confirmation));
-    Ok(())
-}
-
-/// Runs when the account loses or replaces its identity, to which the refresh token belongs.
-pub(super) fn forget_confirmation(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
-    store.delete_if_present(confirmation_key(user)).map(drop)
-}
-
-/// Runs when the account is removed, which revokes all its tokens.
-pub(super) fn forget(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
-    store.delete_if_present(pause_key(user))?;
-    forget_confirmation(store, user)
-}
-
-pub(crate) fn is_paused(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
-    store.has(&pause_key(user))
-}
-
 /// Refuses a paused person, unless the account has no provider any more at which they could sign in.
 pub(crate) fn require_admitted(store: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
-    let needs_provider = is_paused(store, user)? && identity::is_connected(store, &rules::stored(store)?, user)?;
+    let needs_provider =
+        suspension::is_paused(store, user)? && identity::is_connected(store, &rules::stored(store)?, user)?;
     ensure(!needs_provider, SignInRefusal::ProviderNeeded)
 }
 
 /// Only an admin's link replaces the provider. A leaver may still get the link for a forgotten password.
-pub(crate) fn require_admitting_link(store: &Overlay<'_>, link: &Token) -> Result<(), Failure> {
-    if links::is_reset(store, link)? { require_admitted(store, &link.user) } else { Ok(()) }
-}
-
-fn pause(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<Done, Failure> {
-    forget_confirmation(context.store, user)?;
-    context.store.put(pause_key(user), encode(&context.wall));
-    settle_tokens(context, user)?;
-    record(context, Some(user), SignInAct::Paused)
-}
-
-pub(crate) fn end_pause(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<(), Failure> {
-    if context.store.delete_if_present(pause_key(user))? {
-        settle_tokens(context, user)?;
-        record(context, Some(user), SignInAct::Resumed)?;
+pub(crate) fn require_admitting_link(store: &Overlay<'_>, link: &TokenHash) -> Result<(), Failure> {
+    match accounts::token(store, link)? {
+        Some(link) if links::is_reset(store, &link)? => require_admitted(store, &link.user),
+        Some(_) | None => Ok(()),
     }
-    Ok(())
+}
+
+fn begin(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<(), Failure> {
+    confirmations::forget(context.store, user)?;
+    suspension::put_pause(context.store, user, context.wall);
+    settle_tokens(context, user)
+}
+
+/// Returns whether the user was paused.
+pub(crate) fn end(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<bool, Failure> {
+    let was_paused = suspension::delete_pause(context.store, user)?;
+    if was_paused {
+        settle_tokens(context, user)?;
+    }
+    Ok(was_paused)
 }
 
 /// Stored in the log: add new variants at the end.
@@ -145,20 +106,27 @@ impl Operation for RecordProviderVerdict {
             ProviderVerdict::Confirmed { follows, .. } => follows,
             ProviderVerdict::Refused { follows } => Some(follows),
         };
-        let is_current = confirmation(store, user)?.map(|last| last.at) == follows && !is_paused(store, user)?;
+        let is_current =
+            confirmations::find(store, user)?.map(|last| last.at) == follows && !suspension::is_paused(store, user)?;
         require(is_current, Refusal::LeaseLost).map(|()| ChannelName::accounts())
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
+        let user = &self.user;
         match &*self.verdict {
             ProviderVerdict::SignedIn { refresh_token } | ProviderVerdict::Confirmed { refresh_token, .. } => {
-                confirm(context, &self.user, refresh_token.as_ref())?;
-                end_pause(context, &self.user)?;
-                Ok(context.done())
+                confirmations::renew(context, user, refresh_token.as_ref())?;
+                if end(context, user)? {
+                    sign_in::record(context, Some(user), SignInAct::Resumed)?;
+                }
             }
-            ProviderVerdict::Refused { .. } => pause(context, &self.user),
+            ProviderVerdict::Refused { .. } => {
+                begin(context, user)?;
+                sign_in::record(context, Some(user), SignInAct::Paused)?;
+            }
         }
+        Ok(context.done())
     }
 }
 
@@ -195,8 +163,8 @@ impl Read for ReadProviderUsers {
         let describe = |user: UserName| {
             Ok(ProviderUser {
                 is_listed: store.has(&keys::listing(&user))?,
-                confirmation: confirmation(store, &user)?,
-                paused_at: store.read(&pause_key(&user))?,
+                confirmation: confirmations::find(store, &user)?,
+                paused_at: suspension::paused_at(store, &user)?,
                 user,
             })
         };

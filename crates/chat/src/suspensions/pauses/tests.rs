@@ -1,5 +1,6 @@
 //! A leaver, a harmless pause, and the ways back in.
 
+use crate::mail::tests::nonce;
 use crate::sign_in::tests::{provider, visitor};
 use crate::testing::prelude::*;
 
@@ -87,6 +88,14 @@ fn an_admins_link_ends_a_pause() {
 
     cluster.done("kim", Proof::Token(token(40)), use_link(40));
     assert_eq!(works(cluster), [false, true, true], "a new password ends the old sessions");
+}
+
+#[test]
+fn the_link_for_a_forgotten_password_ends_no_pause() {
+    let cluster = &mut paused_team();
+    let address = EmailAddress::new("kim@example.org").expect("an address");
+    cluster.operate(RequestReset { address, link: (token(40), nonce(0)).into() });
+    assert_eq!(cluster.try_it("kim", Proof::Token(token(40)), use_link(40)).map(drop), PROVIDER_NEEDED);
 }
 
 #[test]
