@@ -120,7 +120,7 @@ fn the_web_app_sends_a_paused_person_to_the_provider_and_tries_again_without_off
     browser.click(button("Use a password instead"));
     browser.fill(field("signin", "handle"), "bob");
     browser.fill(field("signin", "password"), PASSWORD);
-    browser.wait_for(css("body").showing("Your account is paused"));
+    browser.wait_for(css("body").showing("must confirm your account"));
     picture(browser, "sso-paused");
 
     browser.open(&home);

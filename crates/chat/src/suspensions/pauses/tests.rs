@@ -46,10 +46,14 @@ fn team() -> Cluster {
     cluster
 }
 
+fn refuse(cluster: &mut Cluster) {
+    let follows = confirmation(cluster).expect("confirmed").at;
+    record(cluster, ProviderVerdict::Refused { follows }).expect("paused");
+}
+
 fn paused_team() -> Cluster {
     let mut cluster = team();
-    let follows = confirmation(&cluster).expect("confirmed").at;
-    record(&mut cluster, ProviderVerdict::Refused { follows }).expect("paused");
+    refuse(&mut cluster);
     cluster
 }
 
@@ -92,7 +96,11 @@ fn an_admins_link_ends_a_pause() {
 
 #[test]
 fn the_link_for_a_forgotten_password_ends_no_pause() {
-    let cluster = &mut paused_team();
+    let cluster = &mut team();
+    cluster.operate(CreatePasswordLink { user: user("kim"), link: token(39).into() });
+    cluster.done("kim", Proof::Token(token(39)), use_link(39));
+    refuse(cluster);
+
     let address = EmailAddress::new("kim@example.org").expect("an address");
     cluster.operate(RequestReset { address, link: (token(40), nonce(0)).into() });
     assert_eq!(cluster.try_it("kim", Proof::Token(token(40)), use_link(40)).map(drop), PROVIDER_NEEDED);
