@@ -18,10 +18,13 @@ use std::time::{Duration, Instant};
 
 /// Each look reads all accounts and members. The manual promises a record within ten minutes.
 const LOOK_INTERVAL: Duration = Duration::from_secs(4 * 60);
+const RETRY: Duration = Duration::from_secs(30);
 
 #[derive(Default)]
 pub struct AccessRecordJob {
     looked_at: Option<Instant>,
+    /// When a look has found no way to write a record.
+    hindered_at: Option<Instant>,
     owed: Option<Owed>,
 }
 
@@ -44,7 +47,9 @@ impl Job for AccessRecordJob {
     }
 
     async fn is_due(&mut self, api: &ClientApi) -> Result<bool, ServiceError> {
-        self.owed = self.find_owed(api).await?;
+        if self.hindered_at.is_none_or(|at| at.elapsed() >= RETRY) {
+            self.owed = self.find_owed(api).await?;
+        }
         Ok(self.owed.is_some())
     }
 
@@ -75,11 +80,15 @@ impl AccessRecordJob {
         }
 
         // The nightly backup reports a place that no machine reaches.
-        let Ok(repository) = open(api, &settings, &plan).await else { return Ok(None) };
+        let repository = open(api, &settings, &plan).await.ok();
         // A clock that is behind must not make a record look older than the backup before it.
         let at = now().max(backups.last_at.unwrap_or_default());
         let read = By { caller: operator::caller(), read: ReadAccessDigest };
-        let Some(digest) = service.read_or_empty(read).await? else { return Ok(None) };
+        let digest = if repository.is_some() { service.read_or_empty(read).await? } else { None };
+        let Some((repository, digest)) = repository.zip(digest) else {
+            self.hindered_at = Some(Instant::now());
+            return Ok(None);
+        };
 
         if !backups.lacks_access_record() && backups.access.is_some_and(|recorded| recorded.digest == digest) {
             self.looked_at = Some(Instant::now());

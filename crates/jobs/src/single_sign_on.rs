@@ -1,19 +1,19 @@
 //! Asks the provider of single sign-on about each person daily, so that a leaver loses their access without a directory.
 //!
-//! A person is paused if the provider refuses their refresh token, or has not confirmed them for a week although its
-//! sign-in works. So an outage or an expired client secret pauses nobody.
+//! A person is paused if the provider refuses their refresh token, shows them outside the allowed domains and groups, or
+//! has not confirmed them for a week although its sign-in works. So an outage or an expired client secret pauses nobody.
 
 use lockstep_chat::{
-    Concealed, Confirmation, ProviderUser, ProviderVerdict, ReadSignIn, RecordProviderVerdict, UserName,
+    Concealed, Confirmation, Provider, ProviderUser, ProviderVerdict, ReadSignIn, RecordProviderVerdict, UserName,
 };
 use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn, until_stored};
-use lockstep_gateway::service::single_sign_on::{CALLBACK, discover};
+use lockstep_gateway::service::single_sign_on::{CALLBACK, ClaimRules, discover};
 use lockstep_gateway::state::ClientApi;
-use lockstep_gateway::upkeep::directory::Directory;
+use lockstep_gateway::upkeep::directory::{Directory, SignOnOptions};
 use lockstep_gateway::upkeep::machines::team_clock;
 use lockstep_outgoing::OutgoingError;
-use lockstep_outgoing::openid::{OpenId, Refreshed};
+use lockstep_outgoing::openid::{Claims, OpenId, Refreshed};
 use lockstep_parse::instants::DAY_US;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
@@ -47,21 +47,29 @@ impl Job for SingleSignOnJob {
 /// Checks each person who is due. A failure for one of them does not stop the others.
 pub async fn review(api: &ClientApi, now: Timestamp) -> Result<(), JobError> {
     let Some(provider) = api.service.read_as_operator(ReadSignIn::Rules).await?.rules.provider else { return Ok(()) };
-    let due = due_people(api, now).await?;
+    let directory: Directory = api.service.read_vault().await?;
+    let due = due_people(api, &directory, now).await?;
     if due.is_empty() {
         return Ok(());
     }
+
     let client =
         discover(&api.outgoing.policy, &provider).await.map_err(|fault| JobError::Failed(fault.to_string()))?;
-
+    let check = Check { client, provider, options: directory.sign_on, redirect: format!("{}{CALLBACK}", api.url), now };
     let mut failure = None;
-    for (user, last) in due {
-        match ask(api, &client, &last, now).await {
-            Ok(verdict) => record(api, user, verdict).await,
-            Err(fault) => failure = Some(JobError::Failed(format!("the provider did not confirm {user}: {fault}"))),
+    for person in due {
+        match check.ask(&person).await {
+            Ok(verdict) => record(api, person.user, verdict).await,
+            Err(fault) => failure = Some(format!("the provider did not confirm {}: {fault}", person.user)),
         }
     }
-    failure.map_or(Ok(()), Err)
+    failure.map(JobError::Failed).map_or(Ok(()), Err)
+}
+
+struct DuePerson {
+    user: UserName,
+    is_exempt: bool,
+    last: Confirmation,
 }
 
 fn age_us(last: &Confirmation, now: Timestamp) -> u64 {
@@ -69,12 +77,11 @@ fn age_us(last: &Confirmation, now: Timestamp) -> u64 {
 }
 
 /// Also begins the week of the people who have no confirmation yet, as after the upgrade.
-async fn due_people(api: &ClientApi, now: Timestamp) -> Result<Vec<(UserName, Confirmation)>, ServiceError> {
-    let Directory { scim, ldap, .. } = api.service.read_vault().await?;
-    let has_directory = scim.is_some() || ldap.is_some();
+async fn due_people(api: &ClientApi, directory: &Directory, now: Timestamp) -> Result<Vec<DuePerson>, ServiceError> {
+    let has_directory = directory.scim.is_some() || directory.ldap.is_some();
 
     let mut due = Vec::new();
-    for ProviderUser { user, is_listed, confirmation, paused_at } in api.service.provider_users().await? {
+    for ProviderUser { user, is_listed, is_exempt, confirmation, paused_at } in api.service.provider_users().await? {
         if paused_at.is_some() || (is_listed && has_directory) {
             continue;
         }
@@ -83,31 +90,47 @@ async fn due_people(api: &ClientApi, now: Timestamp) -> Result<Vec<(UserName, Co
             continue;
         };
         if age_us(&last, now) >= if last.refresh_token.is_some() { CHECK_INTERVAL_US } else { UNCONFIRMED_US_MAX } {
-            due.push((user, last));
+            due.push(DuePerson { user, is_exempt, last });
         }
     }
     Ok(due)
 }
 
-async fn ask(
-    api: &ClientApi,
-    client: &OpenId,
-    last: &Confirmation,
+/// One round of questions to the provider.
+struct Check {
+    client: OpenId,
+    provider: Provider,
+    options: SignOnOptions,
+    redirect: String,
     now: Timestamp,
-) -> Result<ProviderVerdict, OutgoingError> {
-    if let Some(token) = &last.refresh_token {
-        match client.refresh(&token.0).await {
-            Ok(Refreshed::Accepted(next)) => {
-                return Ok(ProviderVerdict::Confirmed { follows: Some(last.at), refresh_token: next.map(Concealed) });
-            }
-            Ok(Refreshed::Refused) => return Ok(ProviderVerdict::Refused { follows: last.at }),
-            Err(fault) if age_us(last, now) < UNCONFIRMED_US_MAX => return Err(fault),
-            Err(_) => {}
-        }
+}
+
+impl Check {
+    fn rules<'a>(&'a self, claims: &'a Claims) -> ClaimRules<'a> {
+        ClaimRules { provider: &self.provider, options: &self.options, claims }
     }
 
-    client.require_working(format!("{}{CALLBACK}", api.url)).await?;
-    Ok(ProviderVerdict::Refused { follows: last.at })
+    async fn ask(&self, DuePerson { is_exempt, last, .. }: &DuePerson) -> Result<ProviderVerdict, OutgoingError> {
+        let refused = ProviderVerdict::Refused { follows: last.at };
+        if let Some(token) = &last.refresh_token {
+            match self.client.refresh(&token.0, |claims| self.rules(claims).is_complete()).await {
+                Ok(Refreshed::Accepted { claims: Some(claims), .. })
+                    if !is_exempt && self.rules(&claims).is_outside() =>
+                {
+                    return Ok(refused);
+                }
+                Ok(Refreshed::Accepted { refresh_token, .. }) => {
+                    let refresh_token = refresh_token.map(Concealed);
+                    return Ok(ProviderVerdict::Confirmed { follows: Some(last.at), refresh_token });
+                }
+                Ok(Refreshed::Refused) => return Ok(refused),
+                Err(fault) if age_us(last, self.now) < UNCONFIRMED_US_MAX => return Err(fault),
+                Err(_) => {}
+            }
+        }
+
+        self.client.require_working(self.redirect.clone()).await.map(|()| refused)
+    }
 }
 
 /// Outlasts a failover, because a rotated token exists only here. The cluster refuses a verdict that is outdated.

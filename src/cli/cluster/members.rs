@@ -121,8 +121,9 @@ pub fn upgrade(arguments: &Upgrade) -> Result<ExitCode, CommandError> {
 
 /// The new secret would lock the command itself out, before it has finished the removal.
 fn require_other_machine(leaving: &[Voter], config: &Path) -> Result<(), CommandError> {
-    let own = Voter::Replica(NodeId(Settings::load_any(config)?.0.node.id));
-    if Folder::of(config).is_some() && leaving.contains(&own) {
+    let (settings, _) = Settings::load_any(config)?;
+    let own = [Voter::Replica(NodeId(settings.node.id)), Voter::Witness(WitnessName::new(&settings.gateway.name))];
+    if Folder::of(config).is_some() && own.iter().any(|voter| leaving.contains(voter)) {
         return Err(CommandError::usage("a machine cannot remove itself. Run this command on a machine that stays"));
     }
     Ok(())

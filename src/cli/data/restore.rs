@@ -136,12 +136,18 @@ impl Restore {
         let directory = &settings.node.data_dir.clone();
         let (origin, last) = Origin::check(&self.files, opened, directory).await?;
 
-        // A damaged backup must not break a working server. So the server's old data are moved away last.
-        let replaced = if self.replace && directory.join("engine").exists() { server.as_ref() } else { None };
-        match &server {
-            Some(_) if replaced.is_some() => refuse_beside_others(config).await?,
-            Some(folder) => clear_server(folder, &settings, self.replace)?,
-            None => refuse_used(directory, "stop its node, and move its files away")?,
+        // A damaged backup or a declined question must change nothing. So the server's old data are moved away last.
+        let remedy = match server {
+            Some(_) => "add --replace, which moves the present data aside",
+            None => "stop its node, and move its files away",
+        };
+        let replaced = match refuse_used(directory, remedy) {
+            Err(_) if self.replace && server.is_some() => server.as_ref(),
+            checked => checked.map(|()| None)?,
+        };
+        let has_team = directory.join("engine").exists();
+        if has_team {
+            refuse_beside_others(config).await?;
         }
         let draft = replaced.map_or(directory, |folder| &folder.0).join(DRAFT);
         let discard = |failure: CommandError| {
@@ -151,13 +157,11 @@ impl Restore {
         let founded = self.bootstrap_in(&draft, (&mut settings, config), &origin, &last).await.map_err(discard)?;
 
         let mut doubts = if settings.outgoing.rehearsal { Vec::new() } else { founded.access.doubts() };
-        doubts.extend((replaced.is_some() && !founded.is_own_team).then(|| OTHER_TEAM.to_owned()));
+        doubts.extend((has_team && !founded.is_own_team).then(|| OTHER_TEAM.to_owned()));
         self.confirm(&doubts).await.map_err(discard)?;
 
-        if let Some(folder) = replaced {
-            clear_server(folder, &settings, true).map_err(discard)?;
-        }
         if let Some(folder) = &server {
+            clear_server(folder, &settings, replaced.is_some()).map_err(discard)?;
             folder.change_settings(&founded.changes)?;
         }
         move_into_place(&draft, directory, config)?;
@@ -339,11 +343,10 @@ fn chown_tree(path: &Path, config: &Path) -> std::io::Result<()> {
 }
 
 /// From here on, the server does not start until a restore has succeeded. Its witness belongs to the former cluster.
-fn clear_server(folder: &Folder, settings: &Settings, replace: bool) -> Result<(), CommandError> {
+fn clear_server(folder: &Folder, settings: &Settings, has_data: bool) -> Result<(), CommandError> {
     let mut old = vec![settings.witness.data_dir.as_path()];
-    match refuse_used(&settings.node.data_dir, "add --replace, which moves the present data aside") {
-        Err(_) if replace => old.insert(0, &settings.node.data_dir),
-        checked => checked?,
+    if has_data {
+        old.insert(0, &settings.node.data_dir);
     }
     folder.mark_founded()?;
     if let Some(aside) = folder.set_aside(&old)? {

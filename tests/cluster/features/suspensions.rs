@@ -65,8 +65,17 @@ fn scim_stores_a_deactivation_even_if_it_refuses_the_rest_of_the_request() {
     let (cluster, _) = closed(SMALL);
     let token = scim_token(&cluster);
     let scim = Person(&cluster, &token);
-    for login in ["kim", "lea"] {
+    for login in ["kim", "lea", "max"] {
         scim.does("POST", "/scim/v2/Users", &json!({ "userName": login, "externalId": login }));
+    }
+
+    let too_long = json!({ "userName": "lea", "displayName": "x".repeat(600), "active": "False" });
+    let bad_path = json!({ "Operations": [
+        { "op": "replace", "path": "emails[", "value": "x" }, { "op": "replace", "value": { "active": false } },
+    ] });
+    for (method, path, body) in [("PUT", "/scim/v2/Users/lea", too_long), ("PATCH", "/scim/v2/Users/max", bad_path)] {
+        assert_eq!(scim.asks(method, path, &body).status, 400);
+        assert_eq!(scim.does("GET", path, NONE)["active"], false, "{method}");
     }
 
     let taken = json!({ "userName": "lea", "externalId": "other", "active": false });
@@ -75,6 +84,14 @@ fn scim_stores_a_deactivation_even_if_it_refuses_the_rest_of_the_request() {
     assert_eq!((&kim["userName"], &kim["active"]), (&json!("kim"), &json!(false)));
     operate(&cluster, "user unblock kim").is(0, &[]);
     operate(&cluster, "user bring-back").is(0, &["kim  deactivated by the directory"]);
+}
+
+#[test]
+fn a_removed_person_of_scim_gets_a_link_when_they_are_brought_back() {
+    let (cluster, _) = closed(SMALL);
+    Person(&cluster, &scim_token(&cluster)).does("POST", "/scim/v2/Users", &json!({ "userName": "kim" }));
+    operate(&cluster, "user disable kim").is(0, &[]);
+    operate(&cluster, "user bring-back kim").is(0, &["http://"]);
 }
 
 #[test]
@@ -131,12 +148,12 @@ fn a_leavers_app_stops_until_its_secrets_are_replaced_and_the_admins_are_told() 
 }
 
 #[test]
-fn only_a_bots_token_creates_another_token() {
+fn a_token_creates_no_other_token() {
     let (cluster, tokens) = closed(SMALL);
     let new = json!({ "name": "child" });
     assert_eq!(Person(&cluster, &tokens["admin"]).asks("POST", "/v1/tokens", &new).code(), "sign_in_needed");
 
     operate(&cluster, "user add ci --bot").is(0, &[]);
     let bot = bearer(&operator(&cluster, &["token", "create", "ci", "first"]));
-    assert!(works(&cluster, &bearer(&Person(&cluster, &bot).does("POST", "/v1/tokens", &new))));
+    assert_eq!(Person(&cluster, &bot).asks("POST", "/v1/tokens", &new).code(), "sign_in_needed");
 }

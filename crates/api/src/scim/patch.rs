@@ -141,6 +141,18 @@ pub(super) fn apply(kind: Kind, mut resource: Value, request: &Value) -> Result<
     Ok(resource)
 }
 
+/// The last value that a request gives to this attribute, even if its other operations are invalid.
+pub(super) fn last_value<'a>(request: &'a Value, name: &str) -> Option<&'a Value> {
+    let value_in = |operation: &'a Value| {
+        let value = field(operation, "value");
+        match field(operation, "path").as_str().filter(|path| !path.is_empty()) {
+            Some(path) => without_urn(path.trim()).eq_ignore_ascii_case(name).then_some(value),
+            None => Some(field(value, name)).filter(|value| !value.is_null()),
+        }
+    };
+    field(request, "Operations").as_array()?.iter().rev().find_map(value_in)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

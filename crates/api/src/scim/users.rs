@@ -3,7 +3,7 @@
 //! Users may share an `externalId`, because Entra sends a nickname by default. The id of a listing is unique, and
 //! begins with the `externalId`.
 
-use super::schema::Kind;
+use super::schema::{Kind, Type, field};
 use super::{Error, Resources, Scim, parse_stored, with_times};
 use lockstep_chat::{
     ChangePeople, Listing, PeopleRefusal, Person, PersonChange, ReadListings, Refusal, Source, UserName,
@@ -135,12 +135,15 @@ async fn update(
     Ok(Some(PersonChange::Update { person, user: listing.user, is_guest, replaces: listing.person.data }))
 }
 
-/// Takes only the deactivation from a change.
-fn deactivation(old: &Value, new: &Value) -> Value {
+/// Whether the body of a PUT or a PATCH sets `active` to false.
+fn deactivates(body: &Value) -> bool {
+    let active = super::patch::last_value(body, "active").unwrap_or_else(|| field(body, "active"));
+    Type::Flag.normalize("active", active).is_ok_and(|active| active == false)
+}
+
+fn deactivated(old: &Value) -> Value {
     let mut user = old.clone();
-    if new["active"] == false {
-        user["active"] = json!(false);
-    }
+    user["active"] = json!(false);
     user
 }
 
@@ -182,8 +185,9 @@ impl Resources for Users {
     ) -> Result<Value, Error> {
         if let Err(refusal) = retried(scim, async || update(scim, id, &change).await).await {
             // A directory retries ever more rarely, and a leaver must not stay in because of another attribute.
-            let deactivate = |old: &Value| Ok(deactivation(old, &change(old)?));
-            retried(scim, async || update(scim, id, deactivate).await).await?;
+            if deactivates(&scim.body) {
+                retried(scim, async || update(scim, id, |old: &Value| Ok(deactivated(old))).await).await?;
+            }
             return Err(refusal);
         }
         Self::get(scim, id).await

@@ -2,8 +2,7 @@
 
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
-    AccountKind, CreateToken, Invalid, Label, Proof, ReadAccess, ReadTokens, RevokeToken, Scope, SignInRefusal, Token,
-    TokenId, TokenKind,
+    CreateToken, Invalid, Label, Proof, ReadTokens, RevokeToken, Scope, SignInRefusal, Token, TokenId, TokenKind,
 };
 use lockstep_gateway::actions::passwords::confirm;
 use lockstep_gateway::actions::tokens::is_stored;
@@ -113,16 +112,14 @@ pub(super) struct CreatedToken {
     token: Option<String>,
 }
 
-/// Otherwise a stolen token could make another one, which would outlast its revocation.
-async fn refuse_token_of_person(context: &Context<'_>) -> Result<(), ApiError> {
+/// Otherwise a token could make another one, which would outlast its revocation and the removal of its maker.
+async fn refuse_token(context: &Context<'_>) -> Result<(), ApiError> {
     let Proof::Token(hash) = context.caller.proof else { return Ok(()) };
     // The store refuses the weaker tokens.
-    if !matches!(context.api.service.resolve_token(hash).await?.kind, TokenKind::Program { scope: Scope::All, .. }) {
-        return Ok(());
+    match context.api.service.resolve_token(hash).await?.kind {
+        TokenKind::Program { scope: Scope::All, .. } => Err(SignInRefusal::SessionNeeded.into()),
+        _ => Ok(()),
     }
-
-    let kind = context.read(ReadAccess).await?.profile.and_then(|profile| profile.attributes.kind);
-    if kind == Some(AccountKind::Bot) { Ok(()) } else { Err(SignInRefusal::SessionNeeded.into()) }
 }
 
 impl Endpoint for Create {
@@ -138,7 +135,7 @@ impl Endpoint for Create {
         let name = Label::new(new.name.trim())?;
         let scope = SCOPES.into_iter().find(|(text, _)| *text == new.scope.as_deref().unwrap_or("all"));
         let (_, scope) = scope.ok_or_else(|| Invalid::new("scope", "is one of all, read and post"))?;
-        refuse_token_of_person(context).await?;
+        refuse_token(context).await?;
         confirm(context, new.password).await?;
         let secret = secrets::generate_token()?;
         let kind = TokenKind::Program { name, scope };

@@ -174,3 +174,10 @@ pub(crate) fn settle_token(
     store.set(token_key(&hash), cause.map(|cause| encode(&SuspendedToken { token, cause })));
     Ok(former.is_none())
 }
+
+pub(crate) fn settle_own_tokens(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
+    for token in accounts::tokens(store, user)? {
+        settle_token(store, user, token.id, None)?;
+    }
+    Ok(())
+}

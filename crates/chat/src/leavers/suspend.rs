@@ -88,10 +88,7 @@ pub(crate) fn expire(context: &mut Context<'_, '_, '_>, user: &UserName, due_at:
 
 /// Runs after the account was suspended, removed or enabled.
 pub(crate) fn settle_tokens(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<(), Failure> {
-    for token in accounts::tokens(context.store, user)? {
-        suspension::settle_token(context.store, user, token.id, None)?;
-    }
-
+    suspension::settle_own_tokens(context.store, user)?;
     for (owner, id, maker) in suspension::made_tokens(context.store)? {
         if maker == *user && suspension::settle_token(context.store, &owner, id, None)? {
             audit::add_and_emit(context, AccountChange::People { user: owner, act: PeopleAct::TokenSuspended })?;

@@ -53,7 +53,7 @@ tagged! {
 
 impl OnCallTeam {
     /// A person may come more than once.
-    pub(super) fn named_people(&self) -> impl Iterator<Item = &UserName> {
+    pub(crate) fn named_people(&self) -> impl Iterator<Item = &UserName> {
         let substitutes = self.overrides.iter().map(|shift| &shift.user);
         self.rotation.people.iter().chain(substitutes).chain(self.policy.named_people())
     }

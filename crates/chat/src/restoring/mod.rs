@@ -18,6 +18,7 @@ pub use record::AccessRecord;
 use crate::accounts::audit::AuditEntry;
 use crate::request::context::Context;
 use crate::table::blocks::NewMessages;
+use crate::table::failure::Failure;
 use crate::table::family::Family;
 use crate::table::hints::Hints;
 use crate::table::keys;
@@ -27,8 +28,9 @@ use crate::types::audit::{AccountChange, Act};
 use crate::types::feature::Feature;
 use crate::types::ids::AlertId;
 use crate::types::names::UserName;
+use crate::types::sign_in::SignInAct;
 use crate::types::time::Timestamp;
-use crate::{alerts, leavers, on_call};
+use crate::{alerts, later, leavers, on_call};
 use std::collections::BTreeSet;
 
 /// The store of a backup, before it serves.
@@ -72,9 +74,23 @@ impl RestoredStore<'_> {
                 differences.channels.extend(channels::take_members(context.store, &record.store())?);
             }
             differences.accounts = accounts::settle(context, backup, &newest.store(), &diverged)?;
-            Ok(())
+
+            // A thief may have scheduled the messages that wait in the backup.
+            stolen_since(self.kv, newest)?.iter().try_for_each(|user| later::return_all_of_stolen(context, user))
         })?;
         Ok((batch, differences))
+    }
+
+    /// For a restore with the backup's own access: the writes that end the credentials which a thief knows.
+    pub fn lock_out_thieves(self, stolen: &BTreeSet<UserName>) -> Result<WriteBatch> {
+        self.change(|context| {
+            for user in stolen {
+                // The only refusal is for an account that the backup lacks.
+                let _ = Failure::separate_fatal(leavers::stolen::end_credentials(context, user))?;
+                later::return_all_of_stolen(context, user)?;
+            }
+            Ok(())
+        })
     }
 
     /// The writes that let the open alerts ring again, except for those that have `ended` since the backup.
@@ -145,19 +161,39 @@ pub fn continues(older: &dyn ReadKv, newer: &dyn ReadKv) -> Result<bool> {
     Ok(has_expired || time_in(&older)? == time_in(&newer)?)
 }
 
-/// The people of the backup who were erased after it.
-pub fn erased_since(backup: &dyn ReadKv, newer: &AccessRecord) -> Result<BTreeSet<UserName>> {
+/// The accounts of the backup that such an entry of the newer audit log is about, unless the backup has that entry, too.
+fn accounts_changed_since(
+    backup: &dyn ReadKv,
+    newer: &AccessRecord,
+    subject: impl Fn(AccountChange) -> Option<UserName>,
+) -> Result<BTreeSet<UserName>> {
     let backup = Overlay::new(backup);
-    let mut erased = BTreeSet::new();
+    let mut users = BTreeSet::new();
     for entry in newer.store().records::<AuditEntry>(&keys::audits(None))? {
-        if let AccountChange::Reported(Act::PersonErase { user }) = entry.change
+        if let Some(user) = subject(entry.change)
             && backup.read::<AuditEntry>(&keys::audit(entry.number))?.is_none_or(|known| known.at != entry.at)
             && backup.has(&keys::account(&user))?
         {
-            erased.insert(user);
+            users.insert(user);
         }
     }
-    Ok(erased)
+    Ok(users)
+}
+
+/// The people of the backup who were erased after it.
+pub fn erased_since(backup: &dyn ReadKv, newer: &AccessRecord) -> Result<BTreeSet<UserName>> {
+    accounts_changed_since(backup, newer, |change| match change {
+        AccountChange::Reported(Act::PersonErase { user }) => Some(user),
+        _ => None,
+    })
+}
+
+/// The accounts of the backup that were reset as stolen after it.
+pub fn stolen_since(backup: &dyn ReadKv, newer: &AccessRecord) -> Result<BTreeSet<UserName>> {
+    accounts_changed_since(backup, newer, |change| match change {
+        AccountChange::SignIn { user, act: SignInAct::StolenReset } => user,
+        _ => None,
+    })
 }
 
 #[cfg(test)]

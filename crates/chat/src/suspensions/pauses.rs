@@ -5,8 +5,8 @@
 //! by signing in at the provider. A password or a passkey does not end it, because a leaver still has those.
 
 use crate::accounts::{self, suspension};
-use crate::leavers::suspend::settle_tokens;
 use crate::mail::links;
+use crate::on_call;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
@@ -18,6 +18,7 @@ use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
+use crate::timers::AccountNotice;
 use crate::types::caller::TokenHash;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::refusal::Refusal;
@@ -43,14 +44,17 @@ pub(crate) fn require_admitting_link(store: &Overlay<'_>, link: &TokenHash) -> R
 fn begin(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<(), Failure> {
     confirmations::forget(context.store, user)?;
     suspension::put_pause(context.store, user, context.wall);
-    settle_tokens(context, user)
+    if on_call::all_teams(context.store)?.iter().any(|team| team.named_people().any(|named| named == user)) {
+        AccountNotice::PausedOnCall(user.clone()).tell_admins(context.store);
+    }
+    Ok(suspension::settle_own_tokens(context.store, user)?)
 }
 
 /// Returns whether the user was paused.
 pub(crate) fn end(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<bool, Failure> {
     let was_paused = suspension::delete_pause(context.store, user)?;
     if was_paused {
-        settle_tokens(context, user)?;
+        suspension::settle_own_tokens(context.store, user)?;
     }
     Ok(was_paused)
 }
@@ -136,6 +140,8 @@ pub struct ProviderUser {
     pub user: UserName,
     /// Whether SCIM or LDAP has listed the person.
     pub is_listed: bool,
+    /// Whether the person is a guest to whom the allowed domains and groups do not apply.
+    pub is_exempt: bool,
     /// `None` during a pause, and for a person who has not been checked since the upgrade or their last pause.
     pub confirmation: Option<Confirmation>,
     pub paused_at: Option<Timestamp>,
@@ -163,6 +169,7 @@ impl Read for ReadProviderUsers {
         let describe = |user: UserName| {
             Ok(ProviderUser {
                 is_listed: store.has(&keys::listing(&user))?,
+                is_exempt: identity::is_exempt(store, &user)?,
                 confirmation: confirmations::find(store, &user)?,
                 paused_at: suspension::paused_at(store, &user)?,
                 user,

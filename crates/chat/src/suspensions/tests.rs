@@ -300,6 +300,31 @@ fn a_resumed_person_lacks_the_admin_role_that_a_thief_has_granted() {
 }
 
 #[test]
+fn a_restore_does_not_send_what_a_thief_had_scheduled() {
+    let mut cluster = team_with_kim(14);
+    cluster.by("kim", CreatePasswordLink { user: user("bob"), link: token(43).into() }).expect("a link");
+    let messages = ["kim", "bob", "eve"].map(|name| (name, schedule(&mut cluster, name)));
+    let backup = cluster.backup();
+
+    reset_stolen(&mut cluster, "kim", 0);
+    cluster.restore(&backup);
+    assert_eq!(messages.map(|(name, id)| scheduled(&cluster, name, id).unsent.is_some()), [true, true, false]);
+}
+
+#[test]
+fn a_restore_with_the_backups_access_revives_no_stolen_credential() {
+    let mut cluster = team_with_kim(14);
+    let mut backup = cluster.backup();
+    reset_stolen(&mut cluster, "kim", 0);
+
+    let stolen = crate::restoring::stolen_since(&backup.disk, &cluster.access_record()).expect("reads");
+    let store = crate::restoring::RestoredStore { kv: &backup.disk, version: 14, now: Timestamp(cluster.at) };
+    let writes = store.lock_out_thieves(&stolen).expect("reads");
+    backup.disk.write(writes);
+    assert_eq!(access(&backup), [true, false, false]);
+}
+
+#[test]
 fn a_theft_spares_the_admin_who_reports_it_and_reaches_those_who_used_the_thiefs_join_link() {
     let mut cluster = team_with_kim(14);
     let since = Timestamp(cluster.at + 1);

@@ -152,7 +152,8 @@ fn end_traces(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<()> 
 fn suspend_account(context: &mut Context<'_, '_, '_>, user: &UserName, stolen: &UserName) -> Result<(), Failure> {
     suspend::begin(context, user, SuspensionReason::Theft(stolen.clone()))?;
     stolen::end_credentials(context, user)?;
-    Ok(end_traces(context, user)?)
+    end_traces(context, user)?;
+    sign_in::record(context, Some(user), SignInAct::StolenReset).map(drop)
 }
 
 /// Like `ResetStolen`, and suspends what the account has opened since a time.
@@ -212,7 +213,6 @@ impl Operation for ResetStolenSince {
             end_traces(context, stolen)?;
         } else {
             suspend_account(context, stolen, stolen)?;
-            sign_in::record(context, Some(stolen), SignInAct::StolenReset)?;
         }
         Ok(context.done())
     }

@@ -83,6 +83,8 @@ pub enum AccountNotice {
     SourceKnown(UserName, SourceId, Label),
     /// For all admins: the reset of this stolen account has removed the webhook or Pushover from the settings of on call.
     RingSettingsRemoved(UserName),
+    /// For all admins: single sign-on has paused this user, whom alerts still ring.
+    PausedOnCall(UserName),
 }
 
 impl AccountNotice {

@@ -91,7 +91,7 @@ pub enum SignInRefusal {
         "an earlier account has your email address; an admin must confirm that it is yours, and then you can sign in"
     )]
     Unconfirmed,
-    #[error("a person's token cannot create another token; create it in the web app, or with `lockstep token create`")]
+    #[error("a token cannot create another token; create it in the web app, or with `lockstep token create`")]
     SessionNeeded,
     #[error("the provider of single sign-on must confirm your account; sign in there, or ask an admin for a link")]
     ProviderNeeded,

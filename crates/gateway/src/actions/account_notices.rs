@@ -67,6 +67,15 @@ async fn tell_person(
                 language.text("Somebody cannot sign in until an admin confirms who they are. Decide here:", &[]);
             (format!("people-wait-{minute}"), format!("{words} {}/admin/people", api.url))
         }
+        AccountNotice::PausedOnCall(paused) => {
+            let words = language.text(
+                "Single sign-on no longer confirms {user}, who is still on call and can acknowledge alerts. If they have left, remove them here:",
+                &[("user", paused.as_str())],
+            );
+            // A provider with short-lived refresh tokens pauses people daily.
+            let (id, week) = (blake3::hash(paused.as_str().as_bytes()).to_hex(), minute / (7 * 24 * 60));
+            (format!("paused-{id:.12}-{week}"), format!("{words} {}/admin/people", api.url))
+        }
         AccountNotice::RingSettingsRemoved(stolen) => {
             let words = language.text(
                 "The stolen account of {user} had set the webhook or Pushover for on call, so that setting is removed. If it was your team’s own, set it again.",

@@ -4,7 +4,7 @@ use super::ClientService;
 use crate::error::ServiceError;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
-    AccountKind, By, Caller, Proof, ReadAccess, ReadListings, ReadSignIn, ReadSuspensions, SuspensionReason,
+    AccountKind, By, Caller, Proof, ReadAccess, ReadListings, ReadSignIn, ReadSuspensions, Source, SuspensionReason,
     Suspensions, Timestamp, TokenCause, UserName,
 };
 use lockstep_parse::instants::DAY_US;
@@ -45,7 +45,10 @@ impl ClientService {
             return Ok(false);
         }
 
-        let is_connected = self.read_as_operator(ReadSignIn::User(user.clone())).await?.is_connected;
-        Ok(!is_connected && self.read_as_operator(ReadListings::OfUser(user.clone())).await?.is_empty())
+        let state = self.read_as_operator(ReadSignIn::User(user.clone())).await?;
+        let listing = self.read_as_operator(ReadListings::OfUser(user.clone())).await?.pop();
+        // SCIM checks no password, but it gives the account the email address by which single sign-on finds it.
+        let is_found = listing.is_some_and(|listing| listing.source == Source::Ldap || state.rules.provider.is_some());
+        Ok(!state.is_connected && !is_found)
     }
 }

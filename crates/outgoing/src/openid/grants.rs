@@ -1,6 +1,6 @@
 //! Sends codes and refresh tokens to the provider's token endpoint.
 
-use super::{ANSWER_BYTES_MAX, Attempt, OpenId};
+use super::{ANSWER_BYTES_MAX, Attempt, Claims, OpenId};
 use crate::error::{Next, OutgoingError};
 use crate::http::Method;
 use data_encoding::BASE64;
@@ -14,8 +14,12 @@ const REFRESH_TOKEN_BYTES_MAX: usize = 16 << 10;
 
 /// The provider's answer to a refresh token.
 pub enum Refreshed {
-    /// With the token that replaces the old one, if the provider rotates them.
-    Accepted(Option<String>),
+    Accepted {
+        /// Replaces the old one, if the provider rotates them.
+        refresh_token: Option<String>,
+        /// `None` unless the provider has sent them as completely as at a sign-in, which it need not.
+        claims: Option<Claims>,
+    },
     /// The provider has answered with `invalid_grant`.
     Refused,
 }
@@ -107,11 +111,13 @@ impl OpenId {
         }
     }
 
-    /// Asks whether the provider still admits the person of this refresh token.
-    pub async fn refresh(&self, token: &str) -> Result<Refreshed, OutgoingError> {
+    /// Asks whether the provider still admits the person of this refresh token. `is_enough` is as for `redeem`.
+    pub async fn refresh(&self, token: &str, is_enough: impl Fn(&Claims) -> bool) -> Result<Refreshed, OutgoingError> {
         let response = self.request_tokens(&[("grant_type", "refresh_token"), ("refresh_token", token)]).await?;
         if response.is_success() && response.json["access_token"].is_string() {
-            Ok(Refreshed::Accepted(response.refresh_token()))
+            let read = self.read_claims(&response, None, is_enough).await.ok();
+            let claims = read.filter(|read| read.user_info_fault.is_none()).map(|read| read.claims);
+            Ok(Refreshed::Accepted { refresh_token: response.refresh_token(), claims })
         } else if response.json["error"] == "invalid_grant" {
             Ok(Refreshed::Refused)
         } else {

@@ -15,6 +15,7 @@ use crate::addresses::is_loopback;
 use crate::error::{OutgoingError, Step};
 use crate::http::{self, Method, Policy};
 use data_encoding::BASE64URL_NOPAD;
+use grants::TokenResponse;
 use lockstep_parse::json_guard;
 use openidconnect::core::{CoreAuthenticationFlow, CoreClient, CoreProviderMetadata};
 use openidconnect::{
@@ -157,10 +158,18 @@ impl OpenId {
         code: &str,
         is_enough: impl Fn(&Claims) -> bool,
     ) -> Result<Redeemed, OutgoingError> {
-        let tokens = self.tokens(attempt, code).await?;
+        self.read_claims(&self.tokens(attempt, code).await?, Some(&attempt.nonce), is_enough).await
+    }
+
+    async fn read_claims(
+        &self,
+        tokens: &TokenResponse,
+        nonce: Option<&str>,
+        is_enough: impl Fn(&Claims) -> bool,
+    ) -> Result<Redeemed, OutgoingError> {
         let token =
             tokens.json["id_token"].as_str().ok_or_else(|| self.fault("its answer has no ID token with a subject"))?;
-        let checked = self.check(token, &attempt.nonce);
+        let checked = self.check(token, nonce);
         let mut claims = checked.map_err(|cause| self.fault(format!("its ID token is invalid: {cause}")))?;
         let user_info_fault = if let Some(url) = self.metadata.userinfo_endpoint()
             && !is_enough(&claims)

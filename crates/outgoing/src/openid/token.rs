@@ -33,8 +33,8 @@ fn require(is_fine: bool, cause: &'static str) -> Result<(), &'static str> {
 }
 
 impl OpenId {
-    /// The error is the cause, for people.
-    pub(super) fn check(&self, token: &str, nonce: &str) -> Result<Claims, &'static str> {
+    /// The error is the cause, for people. A refreshed token needs no nonce.
+    pub(super) fn check(&self, token: &str, nonce: Option<&str>) -> Result<Claims, &'static str> {
         let malformed = "it is no signed JWT; turn the encryption of tokens off";
         let (signed, signature) = token.rsplit_once('.').ok_or(malformed)?;
         let (header, payload) = signed.split_once('.').ok_or(malformed)?;
@@ -59,7 +59,7 @@ impl OpenId {
         require(is_right, "its signature fits no key of the provider")
     }
 
-    fn check_claims(&self, claims: &Claims, nonce: &str) -> Result<(), &'static str> {
+    fn check_claims(&self, claims: &Claims, nonce: Option<&str>) -> Result<(), &'static str> {
         require(claims.text("iss") == Some(self.metadata.issuer().as_str()), "the claim `iss` names another issuer")?;
         require(
             claims.list("aud").any(|one| one == self.client_id),
@@ -71,7 +71,10 @@ impl OpenId {
             false => claims.list("aud").all(|one| one == self.client_id),
         };
         require(is_ours, "it has a further audience, or a claim `azp`, and `azp` is not our client id")?;
-        require(claims.text("nonce") == Some(nonce), "the claim `nonce` is missing, or belongs to another sign-in")?;
+        require(
+            nonce.is_none() || claims.text("nonce") == nonce,
+            "the claim `nonce` is missing, or belongs to another sign-in",
+        )?;
         let now_s = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs_f64();
         let has_begun = !claims.has("nbf") || claims.seconds("nbf").is_some_and(|start_s| start_s <= now_s + SKEW_S);
         require(has_begun, "it is not valid yet by the claim `nbf`; check the clocks of both sides")?;

@@ -6,20 +6,24 @@ use crate::cli::common::operator::Operator;
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_console::output::say;
 use lockstep_gateway::upkeep::machines;
+use lockstep_gateway::upkeep::rotation::Rotation;
 use lockstep_setup::folder::Folder;
 use lockstep_setup::join::last_number;
 use std::collections::BTreeMap;
 use std::path::Path;
 
 /// Version 13 kept its secret when a machine was removed, so the upgrade replaces it if that may have happened.
-/// `before` is the report from before the upgrade.
+/// A repeat of an interrupted upgrade does so, too, unless the secret was ever replaced.
 pub async fn lock_out_removed_machines(
     operator: &Operator,
     before: &ClusterReport,
     config: &Path,
 ) -> Result<(), CommandError> {
-    let old = before.primary().filter(|primary| primary.cluster_version <= 13 && Folder::of(config).is_some());
-    let Some(cluster) = old.and_then(|primary| primary.cluster) else { return Ok(()) };
+    let cluster = before.primary().and_then(|primary| primary.cluster).filter(|_| Folder::of(config).is_some());
+    let Some(cluster) = cluster else { return Ok(()) };
+    if operator.service().read_with_time::<Rotation>().await?.1.is_some() {
+        return Ok(());
+    }
 
     let joined = last_number(&operator.service(), cluster).await? as usize;
     let has_removed_member = before.members().is_some_and(|members| members.iter().any(|member| member.removed));

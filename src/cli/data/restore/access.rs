@@ -6,6 +6,7 @@ use crate::cli::common::CommandError;
 use crate::cli::common::terminal::{moment, safe};
 use lockstep_chat::UserName;
 use lockstep_chat::restoring::{self, AccessRecord, AccountDifference, Differences};
+use lockstep_console::output::complain;
 use lockstep_parse::instants::instant;
 use lockstep_protocol::ids::Timestamp;
 use std::collections::BTreeSet;
@@ -19,7 +20,10 @@ const ACCOUNT_TITLES: [(AccountDifference, &str); 7] = [
     (AccountDifference::BecameAdmin, "became an admin"),
     (AccountDifference::LostAdmin, "no longer an admin"),
     (AccountDifference::OtherPassword, "other password"),
-    (AccountDifference::Disputed, "disabled until `lockstep user reset`, because the two histories disagree on them"),
+    (
+        AccountDifference::Disputed,
+        "disabled until `lockstep user bring-back`, because the two histories disagree on them",
+    ),
 ];
 
 /// The access of the restored data.
@@ -64,6 +68,15 @@ impl Access {
             let (_, differences) = installer.restored()?.keep_access(earlier, newest)?;
             let mut changes = lines(&differences);
             changes.extend(line("erased", &erased));
+
+            let stolen = restoring::stolen_since(installer.kv(), newest)?;
+            let writes = installer.restored()?.lock_out_thieves(&stolen)?;
+            installer.change_store(writes)?;
+            if let Some(line) =
+                line("stolen accounts lose their credentials again, and need `lockstep user reset`", &stolen)
+            {
+                complain(format_args!("lockstep: {line}"));
+            }
             return Ok(Self { known_until: backup_at, source: Source::ChosenBackup, changes });
         }
 

@@ -234,6 +234,7 @@ fn a_cluster_of_version_13_replaces_its_secret_when_it_is_upgraded() {
     machines.on(1, &["upgrade", "--yes"]).is(0, &["are replacing the cluster's secret"]);
     machines.wait_for_new_keys(&[1], &[2]);
     assert_eq!(machines.has_access(2), [false; 2]);
+    assert!(!machines.on(1, &["upgrade"]).is(0, &[]).contains("are replacing"), "a repeat keeps the new secret");
 }
 
 #[test]

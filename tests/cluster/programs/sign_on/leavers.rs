@@ -2,7 +2,7 @@
 
 use super::glewlwyd::Glewlwyd;
 use super::lemonldap::LemonLdap;
-use super::provider::{Grants, Provider};
+use super::provider::{Grants, Provider, token};
 use super::tokens::{begin, finish};
 use super::{PASSWORD, audited, cookie, link_secret, post, run, set_provider, team, user_of};
 use crate::support::browser::{Browser, LAPTOP};
@@ -52,12 +52,12 @@ fn fail_with(provider: &Provider, error: Option<&'static str>) {
 
 #[test]
 fn a_person_whom_the_provider_refuses_is_paused_within_a_day_until_their_next_sign_in() {
-    let (cluster, provider) = &team_with(Grants { refresh_token: Some(0), error: None });
+    let (cluster, provider) = &team_with(Grants { refresh_token: Some(0), ..Grants::default() });
     post(cluster, (0, ""), "/v1/password", &json!({ "secret": link_secret(cluster, "bob"), "password": PASSWORD }));
     let session = sign_in(cluster, provider);
-    let token = format!("Bearer {}", run(cluster, "token create bob script")["token"].as_str().expect("a token"));
+    let bearer = format!("Bearer {}", run(cluster, "token create bob script")["token"].as_str().expect("a token"));
     let access =
-        || [("Cookie", &session), ("Authorization", &token)].map(|(name, text)| is_admitted(cluster, (name, text)));
+        || [("Cookie", &session), ("Authorization", &bearer)].map(|(name, text)| is_admitted(cluster, (name, text)));
 
     assert_eq!([1, 2, 30].map(|days| check_after(cluster, days)), [const { Ok(()) }; 3]);
     assert_eq!(provider.grants.lock().expect("the grants").refresh_token, Some(4), "each check uses the newest token");
@@ -76,6 +76,23 @@ fn a_person_whom_the_provider_refuses_is_paused_within_a_day_until_their_next_si
 }
 
 #[test]
+fn a_person_who_has_left_the_allowed_group_is_paused_within_a_day() {
+    let (cluster, provider) = &team_with(Grants { refresh_token: Some(0), ..Grants::default() });
+    let session = sign_in(cluster, provider);
+    set_provider(cluster, &provider.issuer, "--group staff --yes");
+
+    let is_admitted_in = |group| {
+        let claims = json!({
+            "iss": provider.issuer, "aud": "lockstep", "sub": "1", "exp": 9_000_000_000_u64,
+            "email": "bob@example.org", "email_verified": true, "groups": [group],
+        });
+        provider.grants.lock().expect("the grants").id_token = Some(token(&claims, Some(&provider.key)));
+        is_admitted_after(cluster, &session, 1)
+    };
+    assert_eq!(["staff", "alumni"].map(is_admitted_in), [Ok(true), Ok(false)]);
+}
+
+#[test]
 fn without_a_refresh_token_a_person_is_paused_after_a_week() {
     let (cluster, provider) = &team_with(Grants::default());
     let session = sign_in(cluster, provider);
@@ -86,7 +103,7 @@ fn without_a_refresh_token_a_person_is_paused_after_a_week() {
 #[test]
 fn an_expired_client_secret_or_an_outage_pauses_nobody() {
     for refresh_token in [Some(0), None] {
-        let (cluster, provider) = team_with(Grants { refresh_token, error: None });
+        let (cluster, provider) = team_with(Grants { refresh_token, ..Grants::default() });
         let session = sign_in(&cluster, &provider);
 
         fail_with(&provider, Some("invalid_client"));

@@ -19,6 +19,8 @@ pub struct Grants {
     pub refresh_token: Option<u32>,
     /// The answer to each request of the token endpoint.
     pub error: Option<&'static str>,
+    /// For the answer to a refresh token.
+    pub id_token: Option<String>,
 }
 
 impl Grants {
@@ -31,7 +33,8 @@ impl Grants {
 
         self.refresh_token = self.refresh_token.map(|last| last + 1);
         let refresh_token = self.refresh_token.map(|number| number.to_string());
-        json!({ "access_token": "a", "token_type": "Bearer", "id_token": field("code"), "refresh_token": refresh_token })
+        let id_token = field("code").or(self.id_token.as_deref());
+        json!({ "access_token": "a", "token_type": "Bearer", "id_token": id_token, "refresh_token": refresh_token })
     }
 }
 

@@ -8,7 +8,6 @@ pub mod passkeys;
 mod second_factor;
 pub mod sign_in_rules;
 pub mod single_sign_on;
-mod visitors;
 
 use lockstep_chat::{ReadSignIn, SignInState};
 use lockstep_gateway::endpoint::{Context, Route};

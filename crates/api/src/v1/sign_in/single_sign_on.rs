@@ -3,7 +3,6 @@
 //! The provider sends the browser back to the page `/sso`, which makes the second request. So that request comes from our own
 //! site, and the cookie can be `SameSite=Strict`.
 
-use super::visitors::ClaimRules;
 use super::{gate, state};
 use crate::v1::passwords::user_of_link;
 use crate::v1::session;
@@ -23,7 +22,7 @@ use lockstep_gateway::http::caller;
 use lockstep_gateway::http::cookies::{self, Identity};
 use lockstep_gateway::limits::key::subscriber;
 use lockstep_gateway::service::ClientService;
-use lockstep_gateway::service::single_sign_on::{CALLBACK, discover};
+use lockstep_gateway::service::single_sign_on::{CALLBACK, ClaimRules, discover};
 use lockstep_gateway::upkeep::directory::Directory;
 use lockstep_outgoing::openid::{Attempt, Claims, OpenId, Permit, Redeemed};
 use lockstep_outgoing::{Next, OutgoingError};

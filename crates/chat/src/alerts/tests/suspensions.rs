@@ -1,6 +1,7 @@
 //! The rings of a team whose people the directory has suspended.
 
 use super::Night;
+use crate::sign_in::tests::{provider, visitor};
 use crate::testing::prelude::*;
 
 /// The directory takes the account over by its address, and then sets its state.
@@ -114,4 +115,24 @@ fn a_theft_ends_the_thiefs_pause_of_a_source() {
     reset_stolen(&mut night, "ada");
     night.pass(1);
     assert!(night.is_rung("bob"));
+}
+
+#[test]
+fn a_paused_person_still_rings_and_the_admins_hear_of_it() {
+    let mut night = Night::new();
+    night.cluster.upgrade(14);
+    night.cluster.operate(provider("first"));
+    let address = EmailAddress::new("bob@example.org").expect("an address");
+    night.cluster.operate(ChangeEmail { user: user("bob"), change: EmailChange::Assign(address).into() });
+    night.cluster.operate(RecordTokenUse { token: token(2).into() });
+    night.cluster.operate(SignOn { visitor: visitor(1, "bob").into() });
+
+    let record = |verdict: ProviderVerdict| RecordProviderVerdict { user: user("bob"), verdict: verdict.into() };
+    let follows = night.cluster.operate(record(ProviderVerdict::SignedIn { refresh_token: None }));
+    night.cluster.operate(record(ProviderVerdict::Refused { follows }));
+
+    assert_eq!(rung_by(&mut night, "a"), [user("bob")]);
+    let timers = night.cluster.read("operator", ReadTimers { after: None }).expect("reads");
+    let notice = Task::Tell(UserName::operator(), AccountNotice::PausedOnCall(user("bob")).into());
+    assert!(timers.iter().any(|timer| timer.task == notice), "{timers:?}");
 }

@@ -30,7 +30,7 @@ mod tests {
     fn a_pause_is_a_risk_after_two_weeks() {
         let person = |name, paused_at| {
             let user = UserName::new(name).expect("a name");
-            ProviderUser { user, is_listed: false, confirmation: None, paused_at }
+            ProviderUser { user, is_listed: false, is_exempt: false, confirmation: None, paused_at }
         };
         let provider_users = vec![person("ada", None), person("bob", Some(Timestamp(0)))];
         let survey = &Survey { provider_users, ..Survey::default() };

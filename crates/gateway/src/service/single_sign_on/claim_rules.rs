@@ -1,8 +1,8 @@
 //! Reads a person out of the provider's claims, and applies the allowed domains and groups.
 
+use crate::provisioning::{label, new_group, wished_handle};
+use crate::upkeep::directory::SignOnOptions;
 use lockstep_chat::{CLAIMED_GROUPS_MAX, EmailAddress, NewGroup, Provider, Source, SubjectHash, TokenHash, Visitor};
-use lockstep_gateway::provisioning::{label, new_group, wished_handle};
-use lockstep_gateway::upkeep::directory::SignOnOptions;
 use lockstep_outgoing::openid::Claims;
 use lockstep_parse::names;
 use std::collections::BTreeSet;
@@ -12,10 +12,10 @@ const GOOGLE: &str = "https://accounts.google.com";
 const GROUP_BYTES_MAX: usize = 256;
 
 /// The team's rules for one person's claims.
-pub(super) struct ClaimRules<'a> {
-    pub(super) provider: &'a Provider,
-    pub(super) options: &'a SignOnOptions,
-    pub(super) claims: &'a Claims,
+pub struct ClaimRules<'a> {
+    pub provider: &'a Provider,
+    pub options: &'a SignOnOptions,
+    pub claims: &'a Claims,
 }
 
 impl ClaimRules<'_> {
@@ -45,23 +45,28 @@ impl ClaimRules<'_> {
             || self.claims.list(groups_claim).any(|group| groups.iter().any(|allowed| allowed == group))
     }
 
+    /// Without domains and groups, nobody is outside of them.
+    pub fn is_outside(&self) -> bool {
+        !(self.is_allowed() || (self.provider.domains.is_empty() && self.provider.groups.is_empty()))
+    }
+
     fn lacks_groups(&self) -> bool {
         let are_used = !self.provider.groups.is_empty() || self.options.group_prefix.is_some();
         are_used && !self.claims.has(&self.provider.groups_claim)
     }
 
     /// Whether the UserInfo endpoint can add nothing that counts. Okta says only there that an address is verified.
-    pub(super) fn is_complete(&self) -> bool {
+    pub fn is_complete(&self) -> bool {
         let is_decided = self.claims.is_verified().is_some() || self.options.ignores_verification;
         self.claims.has("email") && is_decided && !self.lacks_groups()
     }
 
     /// Whether the sign-in may go on although that endpoint has failed. A missing address could split a person in two.
-    pub(super) fn is_enough(&self) -> bool {
+    pub fn is_enough(&self) -> bool {
         self.claims.has("email") && self.is_allowed() && !(self.options.group_prefix.is_some() && self.lacks_groups())
     }
 
-    pub(super) fn visitor(&self, voucher: Option<TokenHash>) -> Visitor {
+    pub fn visitor(&self, voucher: Option<TokenHash>) -> Visitor {
         let subject = format!("{}\0{}", self.provider.issuer, self.claims.text("sub").unwrap_or_default());
         let texts = ["preferred_username", "email", "name"].into_iter().filter_map(|name| self.claims.text(name));
         Visitor {
@@ -80,7 +85,7 @@ impl ClaimRules<'_> {
     ///
     /// # Errors
     /// The list is not whole. A missing group might be one of guests, so the sign-in must not go on.
-    pub(super) fn groups(&self) -> Result<Option<Vec<NewGroup>>, String> {
+    pub fn groups(&self) -> Result<Option<Vec<NewGroup>>, String> {
         let Some(prefix) = &self.options.group_prefix else { return Ok(None) };
         let claim = &self.provider.groups_claim;
         let names = self.claims.list(claim).filter(|name| name.starts_with(prefix) && name.len() <= GROUP_BYTES_MAX);
@@ -119,7 +124,7 @@ impl ClaimRules<'_> {
     }
 
     /// The claims that have kept the person out, for the person and for the admin who gets the question.
-    pub(super) fn causes(&self) -> Vec<String> {
+    pub fn causes(&self) -> Vec<String> {
         let needs_address = !self.provider.domains.is_empty() || (self.address().is_some() && !self.is_verified());
         let causes = [
             needs_address.then(|| self.address_cause()),

@@ -1,5 +1,9 @@
 //! The steps that the sign-in and the daily check of single sign-on share.
 
+mod claim_rules;
+
+pub use claim_rules::ClaimRules;
+
 use super::{ClientService, operator};
 use crate::error::ServiceError;
 use lockstep_chat::{By, Provider, ProviderUser, ReadProviderUsers};
