@@ -54,5 +54,6 @@ pub mod repeats;
 pub mod server;
 pub mod service;
 pub mod signals;
+pub mod single_sign_on;
 pub mod state;
 pub mod upkeep;

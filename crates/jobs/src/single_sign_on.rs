@@ -8,7 +8,7 @@ use lockstep_chat::{
 };
 use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn, until_stored};
-use lockstep_gateway::service::single_sign_on::{CALLBACK, ClaimRules, discover};
+use lockstep_gateway::single_sign_on::{CALLBACK, ClaimRules, discover};
 use lockstep_gateway::state::ClientApi;
 use lockstep_gateway::upkeep::directory::{Directory, SignOnOptions};
 use lockstep_gateway::upkeep::machines::team_clock;

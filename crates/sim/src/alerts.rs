@@ -102,6 +102,13 @@ impl Alerts {
         self.accounts.version = version;
         self.accounts.wall = self.wall;
 
+        let lost_channel = match action {
+            Action::RemoveMember(removed) if self.accounts.sees(&removed.member, &removed.channel) => {
+                Some(&removed.channel)
+            }
+            _ => None,
+        };
+
         let outcome_of = |id: Option<AlertId>| id.map_or(Outcome::Aborted, |id| Outcome::Done(id.0));
         let agrees = match action {
             Action::ReportAlert(new) => outcome_of(self.report(&new.report, None)) == *outcome,
@@ -117,6 +124,9 @@ impl Alerts {
         };
         if let Outcome::Done(id) = outcome {
             self.follow(action, *id);
+            if let Some(channel) = lost_channel {
+                self.follow_lost_channel(channel);
+            }
         }
         require(agrees, Invariant::Escalation, || format!("against the model, {logged:?} gets {outcome:?}"))
     }
@@ -161,6 +171,15 @@ impl Alerts {
             Action::SilenceAlerts(_) => self.restore(),
             Action::DisableUser(disabled) => self.forget(&disabled.user),
             _ => {} // No other operation of this workload changes the set-up or a ring.
+        }
+    }
+
+    fn follow_lost_channel(&mut self, channel: &ChannelName) {
+        if channel.is_private() && Feature::ReviewsOfMembers.is_in(self.accounts.version) {
+            let teams = self.teams.iter().filter(|(_, team)| team.channel == *channel).map(|(id, _)| *id);
+            for id in Vec::from_iter(teams) {
+                self.request_review(id);
+            }
         }
     }
 

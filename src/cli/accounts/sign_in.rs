@@ -16,7 +16,7 @@ use lockstep_chat::{
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;
 use lockstep_gateway::provisioning;
-use lockstep_gateway::service::single_sign_on::{CALLBACK, discover};
+use lockstep_gateway::single_sign_on::{CALLBACK, discover};
 use lockstep_gateway::upkeep::directory::{Directory, SignOnOptions};
 use lockstep_outgoing::openid::issuer_url;
 use lockstep_parse::names;

@@ -222,7 +222,7 @@ fn the_reset_of_a_stolen_admin_ends_the_thiefs_secrets_and_suspends_the_thiefs_a
     ada.fill(OWN_PASSWORD, PASSWORD);
 
     let opened = text(ada, "opened-accounts");
-    assert!(opened.contains("@helper · Admin") && opened.contains("@kim"), "{opened}");
+    assert!(opened.contains("@helper") && opened.contains("@kim") && !opened.contains("· Admin"), "{opened}");
     picture_in_each_look(ada, "admin-stolen-link");
     let webhooks = Person(&cluster, &tokens["admin"]).does("GET", "/v1/webhooks", &Value::Null).to_string();
     assert!(!webhooks.contains("general"), "{webhooks}");

@@ -115,8 +115,7 @@ fn the_reset_of_a_stolen_admin_suspends_what_the_thief_has_opened() {
     operate(&cluster, &format!("user reset ada --stolen --since {}", in_seconds(0))).is(0, &["knows a webhook"]);
     assert!(works(&cluster, &helpdesk), "it was opened before that time");
 
-    let lines =
-        ["helpdesk  admin, the thief of ada", "app, the thief of ada", "a webhook of general  the thief of ada"];
+    let lines = ["helpdesk  the thief of ada", "app, the thief of ada", "a webhook of general  the thief of ada"];
     operate(&cluster, "user reset ada --stolen").is(0, &lines);
     assert!(!works(&cluster, &helpdesk) && !works(&cluster, &bearer(&app)));
     let ada = bearer(&operator(&cluster, &["token", "create", "ada", "new"]));
@@ -127,7 +126,7 @@ fn the_reset_of_a_stolen_admin_suspends_what_the_thief_has_opened() {
     use_link(&cluster, &resumed, "an honest password");
 
     let again = bob.does("POST", "/v1/users/ada/stolen", &json!({}));
-    assert_eq!(again["opened"], json!([{ "handle": "helpdesk", "admin": true }, { "handle": "spy", "admin": false }]));
+    assert_eq!(again["opened"], json!([{ "handle": "helpdesk", "admin": false }, { "handle": "spy", "admin": false }]));
     assert_eq!(again["tokens"][0]["kind"], "webhook");
 }
 

@@ -2,6 +2,7 @@
 
 use super::bot_words::{language_of, link_made, link_used};
 use crate::error::ServiceError;
+use crate::languages::Language;
 use crate::state::ClientApi;
 use lockstep_chat::{AccountNotice, PagerBy, ReadPagers, Text, Timestamp, UserName};
 use lockstep_parse::literal::literal;
@@ -28,18 +29,30 @@ async fn tell_person(
     notice: &AccountNotice,
     now: Timestamp,
 ) -> Result<(), ServiceError> {
-    let minute = now.0 / 60_000_000;
-    let language = language_of(api, user).await;
-    let (occasion, text) = match notice {
-        AccountNotice::RingsLost => {
-            let pagers = api.service.read_as_operator(ReadPagers { by: PagerBy::User(user.clone()) }).await?;
-            if pagers.iter().any(|(_, pager)| pager.has_counting_device()) {
-                return Ok(());
-            }
+    if *notice == AccountNotice::RingsLost {
+        let pagers = api.service.read_as_operator(ReadPagers { by: PagerBy::User(user.clone()) }).await?;
+        if pagers.iter().any(|(_, pager)| pager.has_counting_device()) {
+            return Ok(());
+        }
+    }
 
+    let (occasion, text) = compose(notice, language_of(api, user).await, &api.url, now);
+    let text = Text::cut(&text).map_err(|_| ServiceError::Internal("a notice is no text"))?;
+    match api.service.tell_once(user, &occasion, text).await {
+        // The person has left, or another gateway has told them in another language.
+        Err(ServiceError::Operation(OperationError::Refused(_) | OperationError::KeyReused)) => Ok(()),
+        told => told,
+    }
+}
+
+/// The key and the text of a notice.
+fn compose(notice: &AccountNotice, language: &Language, url: &str, now: Timestamp) -> (String, String) {
+    let minute = now.0 / 60_000_000;
+    match notice {
+        AccountNotice::RingsLost => {
             let words =
                 language.text("No device rings for you any more, so an alert will not wake you. Add one here:", &[]);
-            (format!("lost-device-{minute}"), format!("{words} {}/settings/rings", api.url))
+            (format!("lost-device-{minute}"), format!("{words} {url}/settings/rings"))
         }
         AccountNotice::PushesLost(id, name) => {
             let name = literal(name.as_str());
@@ -60,12 +73,12 @@ async fn tell_person(
                 &[("user", maker.as_str())],
             );
             let id = blake3::hash(maker.as_str().as_bytes()).to_hex();
-            (format!("tokens-{id:.12}-{minute}"), format!("{words} {}/admin/people", api.url))
+            (format!("tokens-{id:.12}-{minute}"), format!("{words} {url}/admin/people"))
         }
         AccountNotice::PeopleWait => {
             let words =
                 language.text("Somebody cannot sign in until an admin confirms who they are. Decide here:", &[]);
-            (format!("people-wait-{minute}"), format!("{words} {}/admin/people", api.url))
+            (format!("people-wait-{minute}"), format!("{words} {url}/admin/people"))
         }
         AccountNotice::PausedOnCall(paused) => {
             let words = language.text(
@@ -74,7 +87,7 @@ async fn tell_person(
             );
             // A provider with short-lived refresh tokens pauses people daily.
             let (id, week) = (blake3::hash(paused.as_str().as_bytes()).to_hex(), minute / (7 * 24 * 60));
-            (format!("paused-{id:.12}-{week}"), format!("{words} {}/admin/people", api.url))
+            (format!("paused-{id:.12}-{week}"), format!("{words} {url}/admin/people"))
         }
         AccountNotice::RingSettingsRemoved(stolen) => {
             let words = language.text(
@@ -91,12 +104,5 @@ async fn tell_person(
             );
             (format!("source-{}-{minute}", id.0), words)
         }
-    };
-
-    let text = Text::cut(&text).map_err(|_| ServiceError::Internal("a notice is no text"))?;
-    match api.service.tell_once(user, &occasion, text).await {
-        // The person has left, or another gateway has told them in another language.
-        Err(ServiceError::Operation(OperationError::Refused(_) | OperationError::KeyReused)) => Ok(()),
-        told => told,
     }
 }

@@ -21,7 +21,6 @@ mod recent;
 mod renames;
 mod seal_key;
 pub mod setbacks;
-pub mod single_sign_on;
 pub mod suspensions;
 pub mod tokens;
 pub mod vault;

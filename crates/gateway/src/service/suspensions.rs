@@ -1,11 +1,11 @@
 //! The steps around a suspension that the API and the commands share. `lockstep_chat::suspensions` has the rule.
 
-use super::ClientService;
+use super::{ClientService, operator};
 use crate::error::ServiceError;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
-    AccountKind, By, Caller, Proof, ReadAccess, ReadListings, ReadSignIn, ReadSuspensions, Source, SuspensionReason,
-    Suspensions, Timestamp, TokenCause, UserName,
+    AccountKind, By, Caller, Proof, ProviderUser, ReadAccess, ReadListings, ReadProviderUsers, ReadSignIn,
+    ReadSuspensions, Source, SuspensionReason, Suspensions, Timestamp, TokenCause, UserName,
 };
 use lockstep_parse::instants::DAY_US;
 
@@ -21,6 +21,18 @@ pub fn start_of_theft(given: Option<Timestamp>) -> Option<Timestamp> {
 }
 
 impl ClientService {
+    pub async fn provider_users(&self) -> Result<Vec<ProviderUser>, ServiceError> {
+        let mut all = Vec::<ProviderUser>::new();
+        loop {
+            let read = ReadProviderUsers { after: all.last().map(|last| last.user.clone()) };
+            let page = self.read_or_empty(By { caller: operator::caller(), read }).await?;
+            if page.is_empty() {
+                return Ok(all);
+            }
+            all.extend(page);
+        }
+    }
+
     /// All that the thief of this account may hold. It is suspended if the cluster has suspensions.
     pub async fn held_by_thief(&self, stolen: &UserName, since: Timestamp) -> Result<Suspensions, ServiceError> {
         if let Some(opened) = self.opened_in_version_13(stolen, since).await? {

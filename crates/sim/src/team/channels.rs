@@ -21,7 +21,7 @@ impl Team {
         self.exists(name) && self.channels[name].members.contains(user)
     }
 
-    pub(super) fn sees(&self, user: &UserName, name: &ChannelName) -> bool {
+    pub(crate) fn sees(&self, user: &UserName, name: &ChannelName) -> bool {
         self.is_member(user, name) || (self.exists(name) && !name.is_private() && !self.is_guest(user))
     }
 

@@ -19,9 +19,8 @@ pub async fn lock_out_removed_machines(
     before: &ClusterReport,
     config: &Path,
 ) -> Result<(), CommandError> {
-    let cluster = before.primary().and_then(|primary| primary.cluster).filter(|_| Folder::of(config).is_some());
-    let Some(cluster) = cluster else { return Ok(()) };
-    if operator.service().read_with_time::<Rotation>().await?.1.is_some() {
+    let Some(cluster) = before.primary().and_then(|primary| primary.cluster) else { return Ok(()) };
+    if Folder::of(config).is_none() || operator.service().read_with_time::<Rotation>().await?.1.is_some() {
         return Ok(());
     }
 

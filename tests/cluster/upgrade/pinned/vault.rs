@@ -22,7 +22,7 @@ fn record_again(name: &str, body: &str) -> Value {
         "FileKey" => again::<FileKey>(body),
         "BucketCheck" => again::<BucketCheck>(body),
         "Setbacks" => again::<Setbacks>(body),
-        "Risks" => again::<RiskFacts>(body),
+        "Risks" => with_dropped_field(again::<RiskFacts>(body), "session_hours", body),
         other => panic!("vault.txt has a record without a test: {other}"),
     }
 }

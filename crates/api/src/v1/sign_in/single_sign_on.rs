@@ -22,7 +22,7 @@ use lockstep_gateway::http::caller;
 use lockstep_gateway::http::cookies::{self, Identity};
 use lockstep_gateway::limits::key::subscriber;
 use lockstep_gateway::service::ClientService;
-use lockstep_gateway::service::single_sign_on::{CALLBACK, ClaimRules, discover};
+use lockstep_gateway::single_sign_on::{CALLBACK, ClaimRules, discover};
 use lockstep_gateway::upkeep::directory::Directory;
 use lockstep_outgoing::openid::{Attempt, Claims, OpenId, Permit, Redeemed};
 use lockstep_outgoing::{Next, OutgoingError};
