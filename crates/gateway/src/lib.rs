@@ -19,6 +19,7 @@
 //! | [`media`] | the server of calls, and the way to it |
 //! | [`http`] | the caller, cookies and body of a request |
 //! | [`state`] | the state that all requests share |
+//! | [`single_sign_on`] | the provider's client, and the team's rules for its claims |
 //! | [`provisioning`] | people and groups from SCIM, LDAP and the provider's claim |
 //! | [`upkeep`] | the team's settings, its backups, its machines and their problems |
 //! | [`outgoing`] | the settings, keys and formats of pushes and mails |
