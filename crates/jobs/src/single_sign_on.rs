@@ -18,6 +18,7 @@ use lockstep_parse::instants::DAY_US;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
 use std::time::Duration;
+use tokio::sync::OnceCell;
 
 /// Leaves some hours of the promised day for a provider that is down.
 const CHECK_INTERVAL_US: u64 = DAY_US / 24 * 20;
@@ -33,8 +34,7 @@ impl Job for SingleSignOnJob {
 
     /// A rehearsal would use up the refresh tokens of the real team.
     async fn is_due(&mut self, api: &ClientApi) -> Result<bool, ServiceError> {
-        Ok(!api.outgoing.policy.is_rehearsal()
-            && api.service.read_as_operator(ReadSignIn::Rules).await?.rules.provider.is_some())
+        Ok(!api.outgoing.policy.is_rehearsal() && provider(api).await?.is_some())
     }
 
     async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
@@ -44,9 +44,13 @@ impl Job for SingleSignOnJob {
     }
 }
 
+async fn provider(api: &ClientApi) -> Result<Option<Provider>, ServiceError> {
+    Ok(api.service.read_as_operator(ReadSignIn::Rules).await?.rules.provider)
+}
+
 /// Checks each person who is due. A failure for one of them does not stop the others.
 pub async fn review(api: &ClientApi, now: Timestamp) -> Result<(), JobError> {
-    let Some(provider) = api.service.read_as_operator(ReadSignIn::Rules).await?.rules.provider else { return Ok(()) };
+    let Some(provider) = provider(api).await? else { return Ok(()) };
     let directory: Directory = api.service.read_vault().await?;
     let due = due_people(api, &directory, now).await?;
     if due.is_empty() {
@@ -55,7 +59,8 @@ pub async fn review(api: &ClientApi, now: Timestamp) -> Result<(), JobError> {
 
     let client =
         discover(&api.outgoing.policy, &provider).await.map_err(|fault| JobError::Failed(fault.to_string()))?;
-    let check = Check { client, provider, options: directory.sign_on, redirect: format!("{}{CALLBACK}", api.url), now };
+    let redirect = format!("{}{CALLBACK}", api.url);
+    let check = Check { client, provider, options: directory.sign_on, redirect, works: OnceCell::new(), now };
     let mut failure = None;
     for person in due {
         match check.ask(&person).await {
@@ -81,8 +86,8 @@ async fn due_people(api: &ClientApi, directory: &Directory, now: Timestamp) -> R
     let has_directory = directory.scim.is_some() || directory.ldap.is_some();
 
     let mut due = Vec::new();
-    for ProviderUser { user, is_listed, is_exempt, confirmation, paused_at } in api.service.provider_users().await? {
-        if paused_at.is_some() || (is_listed && has_directory) {
+    for ProviderUser { user, is_listed, is_exempt, confirmation, is_paused } in api.service.provider_users().await? {
+        if is_paused || (is_listed && has_directory) {
             continue;
         }
         let Some(last) = confirmation else {
@@ -102,6 +107,8 @@ struct Check {
     provider: Provider,
     options: SignOnOptions,
     redirect: String,
+    /// Set once the provider has shown in this round that its sign-in works.
+    works: OnceCell<()>,
     now: Timestamp,
 }
 
@@ -129,7 +136,7 @@ impl Check {
             }
         }
 
-        self.client.require_working(self.redirect.clone()).await.map(|()| refused)
+        self.works.get_or_try_init(|| self.client.require_working(self.redirect.clone())).await.map(|()| refused)
     }
 }
 

@@ -39,7 +39,7 @@ use lockstep_chat::table::overlay::{decode, encode};
 use lockstep_chat::{
     Applier, Authorizer, Failure, Feature, Found, OldRule, Outcome, Overlay, Query, ReadKv, Result, StoredOutcome,
 };
-use lockstep_chat::{leavers, on_call, threads};
+use lockstep_chat::{restoring, threads};
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 
@@ -165,12 +165,7 @@ fn upgrade<K: ReadKv>(kv: &K, changes: &mut Overlay<'_>, state: &State, to: u16)
     if OldRule::NoDeletedReplyCounts.ends_between(version, to) || Feature::ExpiredThreads.begins_between(version, to) {
         threads::deleted::begin_count(changes)?;
     }
-    if Feature::AcknowledgementTimeouts.begins_between(version, to) {
-        on_call::set_default_timeouts(changes)?;
-    }
-    if Feature::Suspensions.begins_between(version, to) {
-        leavers::suspend::suspend_tokens_of_leavers(changes)?;
-    }
+    restoring::migrate_access(changes, version, to)?;
     if OldRule::NoEvents.ends_between(version, to) {
         let view = views::last(kv, 1)?.first().map_or(ViewNumber(0), |change| change.view);
         events::begin(changes, state.index.next(), view)?;

@@ -76,7 +76,7 @@ pub async fn reset_stolen(
     let mut lines = vec![
         format!("{user} has no password, second factor, passkey, session, token, device or e-mail address now"),
         format!(
-            "Changes of groups, guests, on-call teams and sources stay. See what the thief has done: lockstep audit --user {user}"
+            "The roles and other powers that {user} has granted are taken back. Review the other changes: lockstep audit --user {user}"
         ),
     ];
     lines.extend(leaving.ends_join_link.then(|| "The team's join link has ended".to_owned()));

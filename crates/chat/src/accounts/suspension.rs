@@ -91,12 +91,13 @@ pub(crate) fn delete(store: &mut Overlay<'_>, user: &UserName) {
     store.delete(key("a", user));
 }
 
-pub(crate) fn paused_at(store: &Overlay<'_>, user: &UserName) -> Result<Option<Timestamp>> {
-    store.read(&key("p", user))
+pub(crate) fn pauses(store: &Overlay<'_>) -> Result<Vec<(UserName, Timestamp)>> {
+    let all = store.pairs(&under(&prefix("p"), None))?;
+    all.iter().map(|(key, since)| Ok((keys::name_of(key, 2, UserName::new)?, decode(key, since)?))).collect()
 }
 
 pub(crate) fn is_paused(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
-    Ok(paused_at(store, user)?.is_some())
+    store.has(&key("p", user))
 }
 
 pub(crate) fn put_pause(store: &mut Overlay<'_>, user: &UserName, at: Timestamp) {

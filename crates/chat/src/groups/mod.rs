@@ -233,13 +233,13 @@ impl Group {
     }
 }
 
-/// Takes a user out of the groups of the chosen sources.
+/// Takes a user out of the chosen groups.
 pub(crate) fn leave(
     context: &mut Context<'_, '_, '_>,
     user: &UserName,
-    is_chosen: impl Fn(Source) -> bool,
+    is_chosen: impl Fn(&Group) -> bool,
 ) -> Result<(), Failure> {
-    for mut group in records_of(context.store, user)?.into_iter().filter(|group| is_chosen(group.origin.source)) {
+    for mut group in records_of(context.store, user)?.into_iter().filter(is_chosen) {
         group.set_member(context, user, false)?;
         group.save(context);
     }

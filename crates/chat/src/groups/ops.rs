@@ -16,6 +16,7 @@ use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::team::DEFAULT_CHANNELS_MAX;
 use crate::types::audit::AccountChange;
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::people::{PeopleAct, PeopleRefusal, Source};
 use crate::types::refusal::Refusal;
@@ -250,7 +251,13 @@ impl Operation for ChangeGroup {
             GroupChange::Describe(..) => {}
         }
         group.save(context);
-        audit::add(context, AccountChange::People { user: group.key, act: PeopleAct::GroupChanged })?;
+        let makes_admins = *self.change == GroupChange::Role(Some(GroupRole::Admin)) && group.pending.has_role;
+        let act = if makes_admins && context.has(Feature::Suspensions) {
+            PeopleAct::GroupMadeAdmins
+        } else {
+            PeopleAct::GroupChanged
+        };
+        audit::add(context, AccountChange::People { user: group.key, act })?;
         Ok(context.done())
     }
 }

@@ -86,6 +86,16 @@ pub(crate) fn settle_admin(context: &mut Context<'_, '_, '_>, user: &UserName) -
     Ok(())
 }
 
+/// The group no longer makes admins, and its members lose the role that it has given them.
+pub(crate) fn end_admin_role(context: &mut Context<'_, '_, '_>, group: &UserName) -> Result<(), Failure> {
+    let Some(group) = super::find(context.store, group)?.filter(|group| group.role == Some(GroupRole::Admin)) else {
+        return Ok(());
+    };
+    let members = super::all_members(context.store, &group.key)?;
+    Group { role: None, ..group }.save(context);
+    members.iter().try_for_each(|user| settle_admin(context, user))
+}
+
 pub(crate) fn is_admin_by_group(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
     store.has(&key("a", &[user]))
 }

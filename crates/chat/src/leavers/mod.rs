@@ -53,7 +53,7 @@ pub(crate) fn end_access(context: &mut Context<'_, '_, '_>, user: &UserName) -> 
     if !context.replays(OldRule::RemovalKeepsRole) {
         push::put(context.store, user, &[]);
         roles::forget_admin(context.store, user);
-        groups::leave(context, user, |source| matches!(source, Source::Admin | Source::Provider))?;
+        groups::leave(context, user, |group| matches!(group.origin.source, Source::Admin | Source::Provider))?;
     }
     if context.has(Feature::Suspensions) {
         sign_in::waiting::forget(context.store, user)?;

@@ -99,7 +99,7 @@ pub(crate) fn settle_tokens(context: &mut Context<'_, '_, '_>, user: &UserName) 
 }
 
 /// Suspends the reading tokens whose makers were removed before cluster version 14. A step of that upgrade.
-pub fn suspend_tokens_of_leavers(store: &mut Overlay<'_>) -> Result<()> {
+pub(crate) fn suspend_tokens_of_leavers(store: &mut Overlay<'_>) -> Result<()> {
     for (owner, id, maker) in suspension::made_tokens(store)? {
         if suspension::settle_token(store, &owner, id, None)? {
             AccountNotice::TokensSuspended(maker).tell_admins(store);

@@ -50,11 +50,7 @@ pub(crate) fn follow_devices(context: &mut Context<'_, '_, '_>, user: &UserName)
 pub(crate) fn drop_leaver(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<()> {
     context.store.delete_if_present(keys::pager(user))?;
 
-    for mut team in on_call::all_teams(context.store)? {
-        if !team.named_people().any(|named| named == user) {
-            continue;
-        }
-
+    for mut team in on_call::teams_naming(context.store, user)? {
         leave_rotation(&mut team.rotation, user, context.wall);
         team.overrides.retain(|shift| shift.user != *user);
         for step in &mut team.policy.steps {
@@ -82,11 +78,9 @@ pub(crate) fn name_known_sources(store: &mut Overlay<'_>, user: &UserName) -> Re
 
 /// Lets each team of a suspended person check its open alerts, which that person may have acknowledged.
 pub(crate) fn follow_suspension(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<()> {
-    for team in on_call::all_teams(context.store)? {
-        if team.named_people().any(|named| named == user) {
-            on_call::request_review(context, team.id)?;
-            context.emit(Change::OnCallChanged { channel: team.channel });
-        }
+    for team in on_call::teams_naming(context.store, user)? {
+        on_call::request_review(context, team.id)?;
+        context.emit(Change::OnCallChanged { channel: team.channel });
     }
     Ok(())
 }

@@ -40,7 +40,7 @@ pub use records::*;
 pub(crate) use reviews::*;
 pub(crate) use sources::*;
 pub(crate) use teams::*;
-pub use timeouts::set_default_timeouts;
+pub(crate) use timeouts::set_default_timeouts;
 pub use timers::*;
 
 use crate::table::family::Family;

@@ -40,6 +40,27 @@ pub(crate) fn has_teams(store: &Overlay<'_>) -> Result<bool> {
     Ok(store.has(&key(Family::RingKey))? && !store.first_pairs(&range(Family::OnCallTeam), 1)?.is_empty())
 }
 
+/// The teams whose schedule or policy names the user.
+pub(crate) fn teams_naming(store: &Overlay<'_>, user: &UserName) -> Result<Vec<OnCallTeam>> {
+    Ok(all_teams(store)?.into_iter().filter(|team| team.named_people().any(|named| named == user)).collect())
+}
+
+/// Whether the user is the only person whom a team's alerts in this channel can ring.
+pub(crate) fn is_last_to_ring(store: &Overlay<'_>, channel: &ChannelName, user: &UserName) -> Result<bool> {
+    for team in all_teams(store)?.iter().filter(|team| team.channel == *channel) {
+        let mut ringable = Vec::new();
+        for person in people(store, team)? {
+            if can_ring(store, channel, &person)? {
+                ringable.push(person);
+            }
+        }
+        if ringable == std::slice::from_ref(user) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
 pub(crate) fn uses_channel(store: &Overlay<'_>, channel: &ChannelName) -> Result<bool> {
     Ok(all_teams(store)?.iter().any(|team| team.channel == *channel))
 }

@@ -11,8 +11,8 @@ use crate::mail::addresses::EmailChange;
 use crate::ops::{
     Action, AddDevice, AddGuest, AddUser, AppChange, ChangeApp, ChangeChannel, ChangeEmail, ChangeOnCallTeam,
     ChangeUser, CreatePasswordLink, CreateToken, DeleteMessage, EditMessage, LimitApp, OnCallChange, RemoveChannel,
-    RequestReset, ResetStolen, ResetStolenSince, RichEdit, SetAccountAttribute, SignOn, UseJoinLink, UsePasskey,
-    UsePasswordLink,
+    RemoveMember, RequestReset, ResetStolen, ResetStolenSince, RichEdit, SetAccountAttribute, SignOn, UseJoinLink,
+    UsePasskey, UsePasswordLink,
 };
 use crate::request::operation::Operation;
 use crate::request::reach::{self, Reader};
@@ -21,6 +21,7 @@ use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::overlay::Overlay;
 use crate::types::caller::Proof;
+use crate::types::feature::Feature;
 use crate::types::names::UserName;
 use crate::types::old_rule::OldRule;
 use crate::types::on_call::OnCallRefusal;
@@ -51,6 +52,11 @@ pub(super) fn check(action: &Action, store: &Overlay<'_>, user: &UserName, versi
 
     if let Action::RichPost(rich) = action {
         later::check_post(store, rich)?;
+    }
+    if let Action::RemoveMember(removal) = action
+        && Feature::Suspensions.is_in(version)
+    {
+        keep_somebody_to_ring(removal, store, user)?;
     }
     action.check_reach(store, user)?;
     action.check_rule(store, user)
@@ -151,6 +157,15 @@ pub(super) fn keep_on_call_channel(remove: &RemoveChannel, store: &Overlay<'_>, 
 pub(super) fn keep_on_call_channel_open(changed: &ChangeChannel, store: &Overlay<'_>, user: &UserName) -> Checked {
     let archives = *changed.change == ChannelChange::Archived(true);
     if archives && on_call::uses_channel(store, &changed.channel)? { in_use(changed, store, user) } else { Ok(()) }
+}
+
+/// Taking somebody else's access is never refused.
+fn keep_somebody_to_ring(removal: &RemoveMember, store: &Overlay<'_>, user: &UserName) -> Checked {
+    let RemoveMember { channel, member } = removal;
+    let is_last = member == user && channel.is_private() && on_call::is_last_to_ring(store, channel, user)?;
+    let reason =
+        "the alerts of this channel can ring only you; add another person to the channel and to its on-call team first";
+    require(!is_last, OnCallRefusal::invalid(reason).into())
 }
 
 pub(super) fn keep_team_of_open_alerts(changed: &ChangeOnCallTeam, store: &Overlay<'_>, user: &UserName) -> Checked {

@@ -102,7 +102,7 @@ impl PersonChange {
                 withheld::keep(context, source, &user)?;
                 Listing { is_blocked: true, ..known }.reconcile(context)?;
                 let keeps_other_groups = context.has(Feature::Suspensions);
-                groups::leave(context, &user, |of_group| !keeps_other_groups || of_group == source)?;
+                groups::leave(context, &user, |group| !keeps_other_groups || group.origin.source == source)?;
                 Ok(forget(context.store, &user)?)
             }
             (Self::Release(_), Some(known)) => {

@@ -59,7 +59,7 @@ use crate::restoring::record::{AccessDigest, AccessPage};
 use crate::search::ranked::{Hits, Ranked, Resume};
 use crate::sidebar::Sidebar;
 use crate::sign_in::{Concealed, SignInState};
-use crate::suspensions::pauses::ProviderUser;
+use crate::suspensions::pauses::{Pause, ProviderUser};
 use crate::suspensions::reads::Suspensions;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
@@ -251,6 +251,7 @@ found! {
     AccessPage(AccessPage) as plain,
     Suspensions(Suspensions) as plain,
     ProviderUsers(Vec<ProviderUser>) as plain,
+    Pauses(Vec<Pause>) as plain,
 }
 
 impl Found {

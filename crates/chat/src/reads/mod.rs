@@ -67,7 +67,7 @@ pub use crate::search::reads::*;
 pub use crate::sidebar::ReadSidebar;
 pub use crate::sign_in::ReadSignIn;
 pub use crate::stars::reads::*;
-pub use crate::suspensions::pauses::{ProviderUser, ReadProviderUsers};
+pub use crate::suspensions::pauses::{Pause, ProviderUser, ReadPauses, ReadProviderUsers};
 pub use crate::suspensions::reads::{ReadSuspensions, SuspendedAccount, Suspensions, WaitingPerson};
 pub use crate::team::{ReadHasPreviews, ReadMailTextHidden, ReadTeam, ReadTeamName};
 pub use crate::threads::reads::*;
@@ -348,6 +348,7 @@ reads! {
     AccessPage(ReadAccessPage) since 14 unsimulated,
     Suspensions(ReadSuspensions) since 14 unsimulated,
     ProviderUsers(ReadProviderUsers) since 14 unsimulated,
+    Pauses(ReadPauses) since 14 unsimulated,
 }
 
 impl Query {

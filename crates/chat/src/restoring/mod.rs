@@ -74,9 +74,7 @@ impl RestoredStore<'_> {
                 differences.channels.extend(channels::take_members(context.store, &record.store())?);
             }
             differences.accounts = accounts::settle(context, backup, &newest.store(), &diverged)?;
-
-            // A thief may have scheduled the messages that wait in the backup.
-            stolen_since(self.kv, newest)?.iter().try_for_each(|user| later::return_all_of_stolen(context, user))
+            Ok(())
         })?;
         Ok((batch, differences))
     }
@@ -87,10 +85,14 @@ impl RestoredStore<'_> {
             for user in stolen {
                 // The only refusal is for an account that the backup lacks.
                 let _ = Failure::separate_fatal(leavers::stolen::end_credentials(context, user))?;
-                later::return_all_of_stolen(context, user)?;
             }
             Ok(())
         })
+    }
+
+    /// The writes that turn the scheduled messages of these accounts into drafts, because a thief may have written them.
+    pub fn hold_messages_of(self, stolen: &BTreeSet<UserName>) -> Result<WriteBatch> {
+        self.change(|context| stolen.iter().try_for_each(|user| later::return_all_of_stolen(context, user)))
     }
 
     /// The writes that let the open alerts ring again, except for those that have `ended` since the backup.
@@ -116,8 +118,8 @@ impl RestoredStore<'_> {
     }
 }
 
-/// Repeats the steps of an upgrade that change access, for records that come from an earlier cluster version.
-fn migrate_access(store: &mut Overlay<'_>, from: u16, to: u16) -> Result<()> {
+/// The steps of an upgrade that change access. A restore repeats them for records of an earlier cluster version.
+pub fn migrate_access(store: &mut Overlay<'_>, from: u16, to: u16) -> Result<()> {
     if Feature::AcknowledgementTimeouts.begins_between(from, to) {
         on_call::set_default_timeouts(store)?;
     }
@@ -161,39 +163,33 @@ pub fn continues(older: &dyn ReadKv, newer: &dyn ReadKv) -> Result<bool> {
     Ok(has_expired || time_in(&older)? == time_in(&newer)?)
 }
 
-/// The accounts of the backup that such an entry of the newer audit log is about, unless the backup has that entry, too.
-fn accounts_changed_since(
-    backup: &dyn ReadKv,
-    newer: &AccessRecord,
-    subject: impl Fn(AccountChange) -> Option<UserName>,
-) -> Result<BTreeSet<UserName>> {
-    let backup = Overlay::new(backup);
-    let mut users = BTreeSet::new();
-    for entry in newer.store().records::<AuditEntry>(&keys::audits(None))? {
-        if let Some(user) = subject(entry.change)
-            && backup.read::<AuditEntry>(&keys::audit(entry.number))?.is_none_or(|known| known.at != entry.at)
-            && backup.has(&keys::account(&user))?
-        {
-            users.insert(user);
+/// The accounts of a backup whose access has ended for good since, whichever access the restore keeps.
+#[derive(Debug, Default)]
+pub struct EndedAccounts {
+    pub erased: BTreeSet<UserName>,
+    /// They were reset as stolen.
+    pub stolen: BTreeSet<UserName>,
+}
+
+impl EndedAccounts {
+    /// Reads the entries of the newer audit log that the backup lacks.
+    pub fn find(backup: &dyn ReadKv, newer: &AccessRecord) -> Result<Self> {
+        let backup = Overlay::new(backup);
+        let mut ended = Self::default();
+        for entry in newer.store().records::<AuditEntry>(&keys::audits(None))? {
+            let (users, user) = match entry.change {
+                AccountChange::Reported(Act::PersonErase { user }) => (&mut ended.erased, user),
+                AccountChange::SignIn { user: Some(user), act: SignInAct::StolenReset } => (&mut ended.stolen, user),
+                _ => continue,
+            };
+            if backup.read::<AuditEntry>(&keys::audit(entry.number))?.is_none_or(|known| known.at != entry.at)
+                && backup.has(&keys::account(&user))?
+            {
+                users.insert(user);
+            }
         }
+        Ok(ended)
     }
-    Ok(users)
-}
-
-/// The people of the backup who were erased after it.
-pub fn erased_since(backup: &dyn ReadKv, newer: &AccessRecord) -> Result<BTreeSet<UserName>> {
-    accounts_changed_since(backup, newer, |change| match change {
-        AccountChange::Reported(Act::PersonErase { user }) => Some(user),
-        _ => None,
-    })
-}
-
-/// The accounts of the backup that were reset as stolen after it.
-pub fn stolen_since(backup: &dyn ReadKv, newer: &AccessRecord) -> Result<BTreeSet<UserName>> {
-    accounts_changed_since(backup, newer, |change| match change {
-        AccountChange::SignIn { user, act: SignInAct::StolenReset } => user,
-        _ => None,
-    })
 }
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 //! The issuer and the subject identify a person. An address finds an account only at the first sign-in, because it can
 //! change its owner.
 
-use super::rules::{self, SignInRules};
+use super::rules::{self, Provider, SignInRules};
 use super::{address, confirmations, ensure, factor, key, record, remove_passkeys, waiting};
 use crate::accounts::attributes::AccountAttribute;
 use crate::accounts::{self, Record, attributes, audit};
@@ -123,10 +123,8 @@ pub struct Visitor {
 }
 
 impl Visitor {
-    /// Without domains and groups, nobody is outside of them.
     fn is_outside(&self, rules: &SignInRules) -> bool {
-        !self.is_allowed
-            && rules.provider.as_ref().is_some_and(|one| !(one.domains.is_empty() && one.groups.is_empty()))
+        !self.is_allowed && rules.provider.as_ref().is_some_and(Provider::has_restrictions)
     }
 
     fn not_allowed(&self) -> SignInRefusal {

@@ -34,6 +34,13 @@ pub struct Provider {
     pub trusts_addresses: bool,
 }
 
+impl Provider {
+    /// Without domains and groups, nobody is outside of them.
+    pub fn has_restrictions(&self) -> bool {
+        !(self.domains.is_empty() && self.groups.is_empty())
+    }
+}
+
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SignInRules {
     pub provider: Option<Provider>,

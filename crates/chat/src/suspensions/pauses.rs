@@ -44,7 +44,7 @@ pub(crate) fn require_admitting_link(store: &Overlay<'_>, link: &TokenHash) -> R
 fn begin(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<(), Failure> {
     confirmations::forget(context.store, user)?;
     suspension::put_pause(context.store, user, context.wall);
-    if on_call::all_teams(context.store)?.iter().any(|team| team.named_people().any(|named| named == user)) {
+    if !on_call::teams_naming(context.store, user)?.is_empty() {
         AccountNotice::PausedOnCall(user.clone()).tell_admins(context.store);
     }
     Ok(suspension::settle_own_tokens(context.store, user)?)
@@ -144,7 +144,7 @@ pub struct ProviderUser {
     pub is_exempt: bool,
     /// `None` during a pause, and for a person who has not been checked since the upgrade or their last pause.
     pub confirmation: Option<Confirmation>,
-    pub paused_at: Option<Timestamp>,
+    pub is_paused: bool,
 }
 
 /// The people of the provider, by name. The answer has their refresh tokens.
@@ -171,12 +171,42 @@ impl Read for ReadProviderUsers {
                 is_listed: store.has(&keys::listing(&user))?,
                 is_exempt: identity::is_exempt(store, &user)?,
                 confirmation: confirmations::find(store, &user)?,
-                paused_at: suspension::paused_at(store, &user)?,
+                is_paused: suspension::is_paused(store, &user)?,
                 user,
             })
         };
         identity::connected_users(store, self.after.as_ref(), USERS_MAX)?.into_iter().map(describe).collect()
     }
+}
+
+/// The active people who are paused, by name.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadPauses;
+
+impl Read for ReadPauses {
+    type Output = Vec<Pause>;
+
+    const COST: Cost = Cost::Search;
+
+    fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
+        Some(Right::Operator)
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
+        let mut pauses = Vec::new();
+        for (user, since) in suspension::pauses(store)? {
+            if accounts::find_active(store, &user)?.is_some() {
+                pauses.push(Pause { user, since });
+            }
+        }
+        Ok(pauses)
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Pause {
+    pub user: UserName,
+    pub since: Timestamp,
 }
 
 #[cfg(test)]

@@ -300,6 +300,52 @@ fn a_resumed_person_lacks_the_admin_role_that_a_thief_has_granted() {
 }
 
 #[test]
+fn an_admin_role_that_a_thief_has_granted_through_a_group_does_not_return() {
+    for (sets_role, keeps_group) in [("kim", true), ("ada", false)] {
+        let mut cluster = team_with_kim(14);
+        cluster.by("ada", add_group("ops")).expect("added");
+
+        let since = cluster.at + 1;
+        cluster.by(sets_role, change_group("ops", GroupChange::Role(Some(GroupRole::Admin)))).expect("changed");
+        cluster.by("kim", change_group("ops", GroupChange::Join(vec![user("bob")]))).expect("changed");
+        assert!(profile(&cluster, "bob").account.is_admin);
+
+        reset_stolen(&mut cluster, "kim", since);
+        cluster.operate(BringBack { user: user("bob") });
+        let groups = cluster.read("bob", ReadVisibility).expect("reads").groups;
+        assert_eq!((profile(&cluster, "bob").account.is_admin, groups.len() == 1), (false, keeps_group), "{sets_role}");
+
+        cluster.by("ada", change_group("ops", GroupChange::Join(vec![user("eve")]))).expect("changed");
+        assert_eq!(profile(&cluster, "eve").account.is_admin, sets_role == "ada", "only the thief's role ends");
+    }
+}
+
+#[test]
+fn a_guest_whom_a_thief_has_promoted_is_suspended_and_returns_as_a_guest() {
+    let mut cluster = team_with_kim(14);
+    let set_reach = |change: ReachChange| SetReach { user: user("eve"), change: change.into() };
+    cluster.by("ada", set_reach(ReachChange::Guest(GuestAccess::default()))).expect("a guest");
+
+    let since = cluster.at + 1;
+    cluster.by("kim", set_reach(ReachChange::Team)).expect("promoted");
+    reset_stolen(&mut cluster, "kim", since);
+    assert_eq!(listed(&cluster), ["eve"]);
+
+    cluster.operate(BringBack { user: user("eve") });
+    assert_eq!(profile(&cluster, "eve").attributes.reach, Some(Reach::Guest));
+}
+
+#[test]
+fn the_admins_learn_which_changes_of_a_thief_stay() {
+    let mut cluster = team_with_kim(14);
+    let since = cluster.at + 1;
+    cluster.by("kim", DisableUser { user: user("eve") }).expect("removed");
+
+    reset_stolen(&mut cluster, "kim", since);
+    assert!(admins_are_told(&cluster, AccountNotice::TheftToReview(user("kim"), vec!["user_disabled".to_owned()])));
+}
+
+#[test]
 fn a_restore_does_not_send_what_a_thief_had_scheduled() {
     let mut cluster = team_with_kim(14);
     cluster.by("kim", CreatePasswordLink { user: user("bob"), link: token(43).into() }).expect("a link");
@@ -317,7 +363,7 @@ fn a_restore_with_the_backups_access_revives_no_stolen_credential() {
     let mut backup = cluster.backup();
     reset_stolen(&mut cluster, "kim", 0);
 
-    let stolen = crate::restoring::stolen_since(&backup.disk, &cluster.access_record()).expect("reads");
+    let stolen = crate::restoring::EndedAccounts::find(&backup.disk, &cluster.access_record()).expect("reads").stolen;
     let store = crate::restoring::RestoredStore { kv: &backup.disk, version: 14, now: Timestamp(cluster.at) };
     let writes = store.lock_out_thieves(&stolen).expect("reads");
     backup.disk.write(writes);

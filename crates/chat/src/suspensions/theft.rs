@@ -1,18 +1,24 @@
-//! Throws a thief out of an account, suspends all that the thief may have opened with it, and takes back the powers that
-//! the thief has granted: admin roles, receivers of rings, and pauses of alert sources.
+//! Throws a thief out of an account, suspends all that the thief may have opened with it, takes back the powers that the
+//! thief has granted, and names all other changes to the admins. `changes` sorts the audit log into these kinds.
 //!
 //! One operation does all of it, so the thief cannot open another account in between. The suspended accounts lose their
 //! credentials at once. So none of these can return, by whichever way an account is resumed.
 
+mod changes;
+
+use self::changes::{Grant, ThiefsChanges};
 use crate::accounts::audit::{self, AuditEntry};
 use crate::accounts::ops::{CreatePasswordLink, set_admin};
 use crate::accounts::suspension::{self, SuspensionReason};
+use crate::accounts::{attributes, join_link};
+use crate::channels::memberships;
 use crate::leavers::stolen::{self, ResetStolen};
 use crate::leavers::suspend;
 use crate::provisioning::withheld;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
+use crate::request::reach;
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::keys;
@@ -20,13 +26,11 @@ use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::timers::AccountNotice;
 use crate::types::audit::AccountChange;
-use crate::types::ids::TokenId;
-use crate::types::names::{ChannelName, Label, UserName};
-use crate::types::on_call::OnCallAct;
-use crate::types::people::PeopleAct;
+use crate::types::names::{ChannelName, UserName};
+use crate::types::people::{PeopleAct, Reach};
 use crate::types::sign_in::SignInAct;
 use crate::types::time::Timestamp;
-use crate::{accounts, later, on_call, sign_in};
+use crate::{accounts, groups, guests, later, on_call, sign_in};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -51,93 +55,49 @@ fn entries_since(store: &Overlay<'_>, since: Timestamp) -> Result<Vec<AuditEntry
     Ok(entries)
 }
 
-/// The account that this change lets its maker, or an accomplice, use.
-fn opened_account(change: &AccountChange) -> Option<&UserName> {
-    let opens = matches!(
-        change,
-        AccountChange::Added { .. }
-            | AccountChange::Linked { .. }
-            | AccountChange::RoleChanged { is_admin: true, .. }
-            | AccountChange::AppAdded { .. }
-            | AccountChange::AppChanged { .. }
-            | AccountChange::People { act: PeopleAct::Enabled | PeopleAct::BroughtBack, .. }
-            | AccountChange::SignIn { act: SignInAct::Connected, .. }
-    );
-    if opens { change.user() } else { None }
-}
-
-/// The accounts and tokens that a thief may hold beside the stolen account.
-#[derive(Default)]
-struct Opened {
-    accounts: BTreeSet<UserName>,
-    tokens: Vec<(UserName, TokenId)>,
-    /// Whether the thief has made the team's present join link.
-    has_join_link: bool,
-    admins: BTreeSet<UserName>,
-    /// The settings of on call whose present values the thief has chosen.
-    ring_settings: BTreeSet<Label>,
-    has_paused_source: bool,
-}
-
-impl Opened {
-    /// An account's acts count from the entry that opened it. `spared` are the accounts that cannot be opened.
-    fn find(entries: &[AuditEntry], stolen: &UserName, spared: &[&UserName]) -> Self {
-        let mut opened = Self::default();
-        for AuditEntry { by, change, .. } in entries {
-            let is_by_thief = by == stolen || opened.accounts.contains(by);
-            let has_joined = matches!(change, AccountChange::Added { user, .. } if user == by);
-
-            opened.note_grant(change, is_by_thief);
-            if is_by_thief && let AccountChange::TokenCreated { user, id, .. } = change {
-                opened.tokens.push((user.clone(), *id));
-            } else if (is_by_thief || (has_joined && opened.has_join_link))
-                && let Some(user) = opened_account(change)
-                && user != stolen
-                && !spared.contains(&user)
-            {
-                opened.accounts.insert(user.clone());
-            }
-        }
-        opened
-    }
-
-    /// A later change by somebody else replaces the thief's.
-    fn note_grant(&mut self, change: &AccountChange, is_by_thief: bool) {
-        match change {
-            AccountChange::JoinLinkSet { is_on } => self.has_join_link = *is_on && is_by_thief,
-            AccountChange::Added { user, is_admin } | AccountChange::RoleChanged { user, is_admin } => {
-                set_membership(&mut self.admins, user, *is_admin && is_by_thief);
-            }
-            AccountChange::OnCall { act: OnCallAct::SettingChanged, name: Some(name), .. } => {
-                set_membership(&mut self.ring_settings, name, is_by_thief);
-            }
-            AccountChange::OnCall { act: OnCallAct::SourcePaused, .. } => self.has_paused_source |= is_by_thief,
-            _ => {}
-        }
-    }
-
-    fn take_back_grants(&self, context: &mut Context<'_, '_, '_>, stolen: &UserName) -> Result<(), Failure> {
-        for user in self.admins.intersection(&self.accounts) {
-            if accounts::find(context.store, user)?.is_some_and(|account| account.is_admin) {
-                set_admin(context, user, false)?;
-            }
-        }
-
-        if on_call::ops::remove_receivers(context, &self.ring_settings)? {
-            AccountNotice::RingSettingsRemoved(stolen.clone()).tell_admins(context.store);
-        }
-        if self.has_paused_source {
-            on_call::ops::resume_all_sources(context)?;
-        }
-        Ok(())
+/// Does nothing if the grant has ended already.
+fn take_back(context: &mut Context<'_, '_, '_>, grant: &Grant, since: Timestamp) -> Result<(), Failure> {
+    match grant {
+        Grant::AdminGroup(group) => groups::roles::end_admin_role(context, group),
+        Grant::Admin(user) => end_admin(context, user),
+        Grant::WholeTeam(user) => limit_again(context, user, since),
+        Grant::JoinLink => Ok(join_link::end(context)?),
+        Grant::RingReceiver(name) => on_call::ops::remove_receiver(context, name),
+        // The thief may have renamed the source.
+        Grant::SourcePause(..) => on_call::ops::resume_all_sources(context),
     }
 }
 
-fn set_membership<T: Clone + Ord>(set: &mut BTreeSet<T>, item: &T, is_member: bool) {
-    if is_member {
-        set.insert(item.clone());
-    } else {
-        set.remove(item);
+fn end_admin(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<(), Failure> {
+    // Such a group would give the role again when the account is resumed.
+    groups::leave(context, user, |group| group.role == Some(groups::GroupRole::Admin))?;
+    if accounts::find(context.store, user)?.is_some_and(|account| account.is_admin) {
+        set_admin(context, user, false)?;
+    }
+    Ok(())
+}
+
+/// A guest keeps the channels from before the theft.
+fn limit_again(context: &mut Context<'_, '_, '_>, user: &UserName, since: Timestamp) -> Result<(), Failure> {
+    if accounts::find(context.store, user)?.is_none() || reach::of(context.store, user)? != Reach::Team {
+        return Ok(());
+    }
+    if attributes::is_bot(context.store, user)? {
+        return guests::set_reach(context, user, (Reach::Invited, None)).map(drop);
+    }
+    guests::demote(context, user, |store, channel| {
+        Ok(memberships::joined_at(store, channel, user)?.is_some_and(|joined_at| joined_at < since))
+    })
+}
+
+fn tell_admins(store: &mut Overlay<'_>, stolen: &UserName, changes: &ThiefsChanges) {
+    let names = |actions: &BTreeSet<&str>| Vec::from_iter(actions.iter().map(|&name| name.to_owned()));
+    if !changes.grants.is_empty() {
+        let actions = names(&changes.grants.values().copied().collect());
+        AccountNotice::TheftUndone(stolen.clone(), actions).tell_admins(store);
+    }
+    if !changes.to_review.is_empty() {
+        AccountNotice::TheftToReview(stolen.clone(), names(&changes.to_review)).tell_admins(store);
     }
 }
 
@@ -194,16 +154,17 @@ impl Operation for ResetStolenSince {
         let is_active = !accounts::require_known(context.store, stolen)?.is_disabled;
         // The caller must be able to finish the work. All webhooks share one account, and are suspended singly.
         let spared = [context.user, &UserName::webhook(), &UserName::own_bot()];
-        let opened = Opened::find(&entries_since(context.store, self.since)?, stolen, &spared);
+        let changes = ThiefsChanges::find(&entries_since(context.store, self.since)?, stolen, &spared);
 
-        opened.take_back_grants(context, stolen)?;
-        for user in &opened.accounts {
+        tell_admins(context.store, stolen, &changes);
+        changes.grants.keys().try_for_each(|grant| take_back(context, grant, self.since))?;
+        for user in &changes.accounts {
             if accounts::find(context.store, user)?.is_some() && !suspension::is_removed(context.store, user)? {
                 suspend_account(context, user, stolen)?;
             }
         }
-        for (user, id) in opened.tokens {
-            if user != *stolen && suspension::settle_token(context.store, &user, id, Some(stolen))? {
+        for (user, id) in changes.tokens {
+            if suspension::settle_token(context.store, &user, id, Some(stolen))? {
                 audit::add_and_emit(context, AccountChange::People { user, act: PeopleAct::TokenSuspended })?;
             }
         }

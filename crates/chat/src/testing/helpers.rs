@@ -264,6 +264,9 @@ impl Cluster {
         *self = Self { at: self.at + 10, ..backup.backup() };
 
         let (version, now) = (self.version, Timestamp(self.at));
+        let stolen = restoring::EndedAccounts::find(&self.disk, &newer).expect("reads").stolen;
+        let held = RestoredStore { kv: &self.disk, version, now }.hold_messages_of(&stolen).expect("reads");
+        self.disk.write(held);
         let (access, differences) =
             RestoredStore { kv: &self.disk, version, now }.keep_access(&[], &newer).expect("reads");
         self.disk.write(access);

@@ -81,8 +81,10 @@ pub enum AccountNotice {
     PeopleWait,
     /// For all admins: this user, who must no longer act, knows the secret of this source of alerts.
     SourceKnown(UserName, SourceId, Label),
-    /// For all admins: the reset of this stolen account has removed the webhook or Pushover from the settings of on call.
-    RingSettingsRemoved(UserName),
+    /// For all admins: the reset of this stolen account has taken back these actions of the audit log.
+    TheftUndone(UserName, Vec<String>),
+    /// For all admins: these actions of a stolen account have outlasted its reset.
+    TheftToReview(UserName, Vec<String>),
     /// For all admins: single sign-on has paused this user, whom alerts still ring.
     PausedOnCall(UserName),
 }

@@ -129,6 +129,8 @@ pub enum PeopleAct {
     Confirmed,
     /// An admin has decided that the person who waited for the account is somebody else.
     NewcomerFound,
+    /// The group now gives its members the admin role.
+    GroupMadeAdmins,
 }
 
 impl PeopleAct {
@@ -140,7 +142,7 @@ impl PeopleAct {
             Self::Enabled => "user_enabled",
             Self::RightsChanged => "rights_changed",
             Self::GroupAdded => "group_added",
-            Self::GroupChanged => "group_changed",
+            Self::GroupChanged | Self::GroupMadeAdmins => "group_changed",
             Self::GroupRemoved => "group_removed",
             Self::BroughtBack => "access_brought_back",
             Self::Suspended => "user_suspended",

@@ -72,8 +72,7 @@ fn compose(notice: &AccountNotice, language: &Language, url: &str, now: Timestam
                 "Apps or tokens have stopped, because they can read messages and {user} knows their secrets. Replace the secrets here:",
                 &[("user", maker.as_str())],
             );
-            let id = blake3::hash(maker.as_str().as_bytes()).to_hex();
-            (format!("tokens-{id:.12}-{minute}"), format!("{words} {url}/admin/people"))
+            (format!("tokens-{}-{minute}", short_id(maker)), format!("{words} {url}/admin/people"))
         }
         AccountNotice::PeopleWait => {
             let words =
@@ -86,15 +85,23 @@ fn compose(notice: &AccountNotice, language: &Language, url: &str, now: Timestam
                 &[("user", paused.as_str())],
             );
             // A provider with short-lived refresh tokens pauses people daily.
-            let (id, week) = (blake3::hash(paused.as_str().as_bytes()).to_hex(), minute / (7 * 24 * 60));
-            (format!("paused-{id:.12}-{week}"), format!("{words} {url}/admin/people"))
+            let week = minute / (7 * 24 * 60);
+            (format!("paused-{}-{week}", short_id(paused)), format!("{words} {url}/admin/people"))
         }
-        AccountNotice::RingSettingsRemoved(stolen) => {
+        AccountNotice::TheftUndone(stolen, actions) => {
             let words = language.text(
-                "The stolen account of {user} had set the webhook or Pushover for on call, so that setting is removed. If it was your team’s own, set it again.",
+                "The reset of the stolen account of {user} has taken back these changes. Repeat those that were your team’s own:",
                 &[("user", stolen.as_str())],
             );
-            (format!("ring-settings-{minute}"), words)
+            (format!("theft-undone-{}-{minute}", short_id(stolen)), format!("{words} `{}`", actions.join("`, `")))
+        }
+        AccountNotice::TheftToReview(stolen, actions) => {
+            let words = language.text(
+                "The stolen account of {user} has also made these changes, which stay. Review them in the audit log:",
+                &[("user", stolen.as_str())],
+            );
+            let text = format!("{words} `{}` {url}/admin/audit", actions.join("`, `"));
+            (format!("theft-review-{}-{minute}", short_id(stolen)), text)
         }
         AccountNotice::SourceKnown(maker, id, name) => {
             let name = literal(name.as_str());
@@ -105,4 +112,9 @@ fn compose(notice: &AccountNotice, language: &Language, url: &str, now: Timestam
             (format!("source-{}-{minute}", id.0), words)
         }
     }
+}
+
+/// A username can be too long for the id of a request.
+fn short_id(user: &UserName) -> String {
+    format!("{:.12}", blake3::hash(user.as_str().as_bytes()).to_hex())
 }

@@ -11,8 +11,8 @@ use crate::upkeep::risks::RiskFacts;
 use crate::upkeep::rotation::Rotation;
 use lockstep_chat::{
     Account, By, ChangePeople, Listing, PersonChange, ReadAccessDigest, ReadLacksAccounts, ReadListings, ReadNamesakes,
-    ReadProviderUsers, ReadSuspensions, ReadWithheld, SuspendedAccount, SuspensionReason, Suspensions, Timestamp,
-    UnblockUser, UserName,
+    ReadPauses, ReadProviderUsers, ReadSuspensions, ReadWithheld, SuspendedAccount, SuspensionReason, Suspensions,
+    Timestamp, UnblockUser, UserName,
 };
 use lockstep_protocol::operation::OperationError;
 use std::collections::BTreeSet;
@@ -25,6 +25,7 @@ impl EmptyBefore for By<ReadNamesakes> {}
 impl EmptyBefore for By<ReadAccessDigest> {}
 /// Version 13 does not ask the provider about its people.
 impl EmptyBefore for By<ReadProviderUsers> {}
+impl EmptyBefore for By<ReadPauses> {}
 
 fn listed(account: Account, reason: SuspensionReason) -> SuspendedAccount {
     SuspendedAccount { account, is_app: false, reasons: vec![reason], until: None, is_inactive: false, waiting: None }

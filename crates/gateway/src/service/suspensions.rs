@@ -4,8 +4,8 @@ use super::{ClientService, operator};
 use crate::error::ServiceError;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
-    AccountKind, By, Caller, Proof, ProviderUser, ReadAccess, ReadListings, ReadProviderUsers, ReadSignIn,
-    ReadSuspensions, Source, SuspensionReason, Suspensions, Timestamp, TokenCause, UserName,
+    AccountKind, By, Caller, Pause, Proof, ProviderUser, ReadAccess, ReadListings, ReadPauses, ReadProviderUsers,
+    ReadSignIn, ReadSuspensions, Source, SuspensionReason, Suspensions, Timestamp, TokenCause, UserName,
 };
 use lockstep_parse::instants::DAY_US;
 
@@ -21,6 +21,10 @@ pub fn start_of_theft(given: Option<Timestamp>) -> Option<Timestamp> {
 }
 
 impl ClientService {
+    pub async fn pauses(&self) -> Result<Vec<Pause>, ServiceError> {
+        self.read_or_empty(By { caller: operator::caller(), read: ReadPauses }).await
+    }
+
     pub async fn provider_users(&self) -> Result<Vec<ProviderUser>, ServiceError> {
         let mut all = Vec::<ProviderUser>::new();
         loop {

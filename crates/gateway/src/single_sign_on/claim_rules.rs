@@ -3,12 +3,10 @@
 use crate::provisioning::{label, new_group, wished_handle};
 use crate::upkeep::directory::SignOnOptions;
 use lockstep_chat::{CLAIMED_GROUPS_MAX, EmailAddress, NewGroup, Provider, Source, SubjectHash, TokenHash, Visitor};
-use lockstep_outgoing::openid::Claims;
+use lockstep_outgoing::openid::{Claims, GOOGLE};
 use lockstep_parse::names;
 use std::collections::BTreeSet;
 
-/// A private Google account can have a company's address, and keeps it for ever. Only managed accounts have `hd`.
-const GOOGLE: &str = "https://accounts.google.com";
 const GROUP_BYTES_MAX: usize = 256;
 
 /// The team's rules for one person's claims.
@@ -23,6 +21,7 @@ impl ClaimRules<'_> {
         self.claims.text("email").and_then(|text| names::email(text).ok())
     }
 
+    /// A private Google account can have a company's address, and keeps it for ever. Only managed accounts have `hd`.
     fn is_managed(&self) -> bool {
         self.provider.issuer != GOOGLE || self.claims.has("hd")
     }
@@ -45,9 +44,8 @@ impl ClaimRules<'_> {
             || self.claims.list(groups_claim).any(|group| groups.iter().any(|allowed| allowed == group))
     }
 
-    /// Without domains and groups, nobody is outside of them.
     pub fn is_outside(&self) -> bool {
-        !(self.is_allowed() || (self.provider.domains.is_empty() && self.provider.groups.is_empty()))
+        !self.is_allowed() && self.provider.has_restrictions()
     }
 
     fn lacks_groups(&self) -> bool {

@@ -27,8 +27,8 @@ use url::Url;
 
 /// Enough for a token with a few thousand groups.
 const ANSWER_BYTES_MAX: usize = 512 << 10;
-/// Google has parameters of its own instead of the scope `offline_access`.
-const GOOGLE: &str = "https://accounts.google.com";
+/// Google's issuer.
+pub const GOOGLE: &str = "https://accounts.google.com";
 
 /// Lockstep's client registration at the provider.
 pub struct Registration<'a> {
@@ -140,6 +140,7 @@ impl OpenId {
 
     /// Like `address`, but it also asks for a refresh token. `None` if the provider offers no way to ask for one.
     pub fn offline_address(&self, attempt: &Attempt, scopes: &[String]) -> Result<Option<String>, OutgoingError> {
+        // Google has parameters of its own instead of the scope `offline_access`.
         if self.metadata.issuer().as_str() == GOOGLE {
             return Ok(Some(format!("{}&access_type=offline&prompt=consent", self.address(attempt, scopes)?)));
         }

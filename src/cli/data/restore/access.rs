@@ -5,7 +5,7 @@ use super::installer::Installer;
 use crate::cli::common::CommandError;
 use crate::cli::common::terminal::{moment, safe};
 use lockstep_chat::UserName;
-use lockstep_chat::restoring::{self, AccessRecord, AccountDifference, Differences};
+use lockstep_chat::restoring::{self, AccessRecord, AccountDifference, Differences, EndedAccounts};
 use lockstep_console::output::complain;
 use lockstep_parse::instants::instant;
 use lockstep_protocol::ids::Timestamp;
@@ -63,13 +63,18 @@ impl Access {
             return Ok(Self { known_until: backup_at, source, changes: Vec::new() });
         };
 
-        let erased = restoring::erased_since(installer.kv(), newest)?;
+        let EndedAccounts { erased, stolen } = EndedAccounts::find(installer.kv(), newest)?;
+        if !keeps_backup {
+            installer.follow(newest)?;
+        }
+        let held = installer.restored()?.hold_messages_of(&stolen)?;
+        installer.change_store(held)?;
+
+        let (newer_access, differences) = installer.restored()?.keep_access(earlier, newest)?;
+        let mut changes = lines(&differences);
         if keeps_backup {
-            let (_, differences) = installer.restored()?.keep_access(earlier, newest)?;
-            let mut changes = lines(&differences);
             changes.extend(line("erased", &erased));
 
-            let stolen = restoring::stolen_since(installer.kv(), newest)?;
             let writes = installer.restored()?.lock_out_thieves(&stolen)?;
             installer.change_store(writes)?;
             if let Some(line) =
@@ -80,12 +85,8 @@ impl Access {
             return Ok(Self { known_until: backup_at, source: Source::ChosenBackup, changes });
         }
 
-        installer.follow(newest)?;
-        let (writes, differences) = installer.restored()?.keep_access(earlier, newest)?;
-        installer.change_store(writes)?;
-
+        installer.change_store(newer_access)?;
         let source = if differences.has_diverged { Source::Diverged } else { Source::Newer };
-        let mut changes = lines(&differences);
         changes.extend(erase_again(installer, erased)?);
         Ok(Self { known_until: newest.at.max(backup_at), source, changes })
     }

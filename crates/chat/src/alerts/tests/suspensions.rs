@@ -79,6 +79,17 @@ fn the_acknowledgement_of_a_person_who_leaves_the_private_channel_ends() {
     }
 }
 
+#[test]
+fn the_last_person_whom_a_private_channel_can_ring_cannot_leave_it() {
+    let mut night = Night::new();
+    night.cluster.upgrade(14);
+    let mut leave = |name| night.cluster.by(name, RemoveMember { channel: night.channel.clone(), member: user(name) });
+
+    let have_left = ["ada", "eve", "bob"].map(|name| leave(name).is_ok());
+    assert_eq!(have_left, [true, true, false]);
+    assert_eq!(rung_by(&mut night, "a"), [user("bob")]);
+}
+
 fn reset_stolen(night: &mut Night, name: &str) {
     let link = CreatePasswordLink { user: user(name), link: token(99).into() }.into();
     night.cluster.operate(ResetStolenSince { link, since: Timestamp(0) });
@@ -98,7 +109,8 @@ fn a_theft_removes_the_webhook_of_on_call_only_if_the_thief_has_set_it_last() {
         reset_stolen(&mut night, "ada");
         let settings = crate::on_call::settings(&crate::Overlay::new(&night.cluster.disk)).expect("reads");
         let timers = night.cluster.read("operator", ReadTimers { after: None }).expect("reads");
-        let notice = Task::Tell(UserName::operator(), AccountNotice::RingSettingsRemoved(user("ada")).into());
+        let notice = AccountNotice::TheftUndone(user("ada"), vec!["ring_setting_changed".to_owned()]);
+        let notice = Task::Tell(UserName::operator(), notice.into());
         assert_eq!([settings.webhook_url.is_none(), timers.iter().any(|timer| timer.task == notice)], [is_removed; 2]);
     }
 }

@@ -14,8 +14,8 @@ pub use change_team::{ChangeOnCallTeam, OnCallChange};
 pub use note::{DeviceNews, NoteOnCall, OnCallNote};
 pub use pager::{ChangePager, PagerChange};
 pub use password::SetPasswordKeepingDevices;
-pub(crate) use settings::remove_receivers;
 pub use settings::{ChangeOnCallSettings, OnCallSetting};
+pub(crate) use settings::{is_receiver, remove_receiver};
 
 use crate::accounts;
 use crate::on_call::OnCallTeam;

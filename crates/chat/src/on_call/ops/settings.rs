@@ -14,7 +14,6 @@ use crate::types::on_call::OnCallAct;
 use crate::types::packed::Packed;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
 
 /// `None` removes a setting. Stored: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -66,17 +65,18 @@ impl OnCallSetting {
     }
 }
 
-/// Removes those of the named settings that send rings out, with which their receiver can also acknowledge alerts.
-///
-/// Returns whether one of them was set.
-pub(crate) fn remove_receivers(context: &mut Context<'_, '_, '_>, names: &BTreeSet<Label>) -> Result<bool, Failure> {
-    let before = on_call::settings(context.store)?;
-    for removal in [OnCallSetting::Webhook(None), OnCallSetting::PushoverUrl(None), OnCallSetting::Pushover(None)] {
-        if names.iter().any(|name| name.as_str() == removal.name()) {
-            removal.store(context)?;
-        }
-    }
-    Ok(on_call::settings(context.store)? != before)
+/// The change that removes this setting, if it sends rings to an outside service.
+fn removal_of(name: &Label) -> Option<OnCallSetting> {
+    let removals = [OnCallSetting::Webhook(None), OnCallSetting::PushoverUrl(None), OnCallSetting::Pushover(None)];
+    removals.into_iter().find(|removal| name.as_str() == removal.name())
+}
+
+pub(crate) fn is_receiver(name: &Label) -> bool {
+    removal_of(name).is_some()
+}
+
+pub(crate) fn remove_receiver(context: &mut Context<'_, '_, '_>, name: &Label) -> Result<(), Failure> {
+    removal_of(name).map_or(Ok(()), |removal| removal.store(context))
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -62,6 +62,8 @@ fn a_refusal_pauses_sessions_and_tokens_until_the_next_sign_in_at_the_provider()
     let cluster = &mut paused_team();
     assert_eq!(works(cluster), [false, false, true]);
     assert_eq!(add_token(cluster, 30, TokenKind::Browser), PROVIDER_NEEDED);
+    let paused = cluster.read("operator", ReadPauses).expect("reads");
+    assert_eq!(Vec::from_iter(paused.into_iter().map(|pause| pause.user)), [user("kim")]);
 
     sign_in(cluster, None);
     assert_eq!(works(cluster), [true; 3]);

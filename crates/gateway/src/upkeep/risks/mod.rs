@@ -19,7 +19,7 @@ use crate::service::ClientService;
 use crate::service::vault::Vaulted;
 use lockstep_actors::old_data::OldData;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{LooseTokens, ProviderUser, ReadFileBytes, ReadLooseTokens, UserName, VaultName};
+use lockstep_chat::{LooseTokens, Pause, ReadFileBytes, ReadLooseTokens, UserName, VaultName};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_repository::PublicKey;
 use serde::{Deserialize, Serialize};
@@ -94,17 +94,17 @@ pub struct Survey {
     old_data: Vec<(String, OldData)>,
     /// If one of the last views came from a restore or a recovery.
     restore: Option<Restore>,
-    provider_users: Vec<ProviderUser>,
+    pauses: Vec<Pause>,
 }
 
 impl Survey {
     /// It reads all accounts and tokens, so nothing should poll it each second.
     pub async fn read(service: &ClientService, stored: &Stored, own: OwnFileLimits) -> Result<Self, ServiceError> {
-        let (admins, file_bytes, loose_tokens, provider_users) = tokio::try_join!(
+        let (admins, file_bytes, loose_tokens, pauses) = tokio::try_join!(
             service.admins(),
             service.read_as_operator(ReadFileBytes),
             service.read_as_operator(ReadLooseTokens),
-            service.provider_users(),
+            service.pauses(),
         )?;
         let report = service.recent_cluster().await;
 
@@ -115,7 +115,7 @@ impl Survey {
             loose_tokens,
             old_data: of_old_data::on_machines(&report, stored),
             restore: of_old_data::last_restore(&report),
-            provider_users,
+            pauses,
         })
     }
 

@@ -3,14 +3,12 @@
 use super::Risk;
 use super::causes::{Facts, listed, risk};
 use lockstep_parse::instants::DAY_US;
-use lockstep_protocol::ids::Timestamp;
 
 /// A person who is only on holiday has usually signed in again by then.
 const PAUSE_US_MAX: u64 = 14 * DAY_US;
 
 pub(super) fn find(Facts { survey, now, .. }: &Facts<'_>) -> Option<Risk> {
-    let is_long = |at: Timestamp| now.0.saturating_sub(at.0) > PAUSE_US_MAX;
-    let paused = survey.provider_users.iter().filter(|one| one.paused_at.is_some_and(is_long));
+    let paused = survey.pauses.iter().filter(|pause| now.0.saturating_sub(pause.since.0) > PAUSE_US_MAX);
     let names = listed(paused.map(|one| one.user.to_string()));
     let cause = format!(
         "Single sign-on has not confirmed these people for over two weeks, but alerts still ring them, and their apps \
@@ -24,16 +22,12 @@ mod tests {
     use super::super::{RiskFacts, Survey};
     use super::*;
     use crate::upkeep::Stored;
-    use lockstep_chat::{ProviderUser, UserName};
+    use lockstep_chat::{Pause, Timestamp, UserName};
 
     #[test]
     fn a_pause_is_a_risk_after_two_weeks() {
-        let person = |name, paused_at| {
-            let user = UserName::new(name).expect("a name");
-            ProviderUser { user, is_listed: false, is_exempt: false, confirmation: None, paused_at }
-        };
-        let provider_users = vec![person("ada", None), person("bob", Some(Timestamp(0)))];
-        let survey = &Survey { provider_users, ..Survey::default() };
+        let pauses = vec![Pause { user: UserName::new("bob").expect("a name"), since: Timestamp(0) }];
+        let survey = &Survey { pauses, ..Survey::default() };
         let (stored, record) = (&Stored::default(), &RiskFacts::default());
         let cause = |days: u64| Some(find(&Facts { stored, record, survey, now: Timestamp(days * DAY_US) })?.cause);
 

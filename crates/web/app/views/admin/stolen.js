@@ -62,7 +62,7 @@ export async function resetStolen({ handle, disabled }) {
     t("This ends its password, second factor, passkeys, sessions, tokens, webhooks, devices and e-mail address."),
     t("The person keeps their role and messages, and gets back in with a new link."),
     t("The accounts, apps and webhooks that it has opened since the theft are suspended."),
-    t("The admin roles that it has granted are taken back, but its other changes stay. Review them in the audit log."),
+    t("The roles and other powers that it has granted are taken back. Its other changes stay, and the bot lists them for the admins."),
   ].join(" ");
 
   await openDialog({ title: t("Was the account of {name} stolen?", { name }), testid: "confirm" }, (close) => {
