@@ -19,6 +19,7 @@ use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::timers::{Task, Timer};
 use crate::types::audit::AccountChange;
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::people::{PeopleAct, PeopleRefusal, Reach};
 use crate::types::refusal::Refusal;
@@ -184,6 +185,12 @@ impl Operation for SetReach {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
         match &*self.change {
+            // The reset of a stolen account takes each such entry of the audit log for the promotion of a guest.
+            ReachChange::Team
+                if context.has(Feature::Suspensions) && reach::of(context.store, &self.user)? == Reach::Team =>
+            {
+                Ok(context.done())
+            }
             ReachChange::Team => set_reach(context, &self.user, (Reach::Team, None)),
             ReachChange::Invited => set_reach(context, &self.user, (Reach::Invited, None)),
             ReachChange::Guest(access) => access.grant(context, &self.user),

@@ -321,6 +321,19 @@ fn an_admin_role_that_a_thief_has_granted_through_a_group_does_not_return() {
 }
 
 #[test]
+fn the_admin_who_reports_a_theft_keeps_a_role_that_the_thiefs_group_has_given() {
+    let mut cluster = team_with_kim(14);
+    let since = Timestamp(cluster.at + 1);
+    cluster.by("kim", add_group("ops")).expect("added");
+    cluster.by("kim", change_group("ops", GroupChange::Role(Some(GroupRole::Admin)))).expect("changed");
+    cluster.by("kim", change_group("ops", GroupChange::Join(vec![user("bob"), user("eve")]))).expect("joined");
+
+    let link = CreatePasswordLink { user: user("kim"), link: token(99).into() }.into();
+    cluster.by("bob", ResetStolenSince { link, since }).expect("reset");
+    assert_eq!(["bob", "eve"].map(|name| profile(&cluster, name).account.is_admin), [true, false]);
+}
+
+#[test]
 fn a_guest_whom_a_thief_has_promoted_is_suspended_and_returns_as_a_guest() {
     let mut cluster = team_with_kim(14);
     let set_reach = |change: ReachChange| SetReach { user: user("eve"), change: change.into() };
@@ -328,6 +341,7 @@ fn a_guest_whom_a_thief_has_promoted_is_suspended_and_returns_as_a_guest() {
 
     let since = cluster.at + 1;
     cluster.by("kim", set_reach(ReachChange::Team)).expect("promoted");
+    cluster.by("kim", SetReach { user: user("bob"), change: ReachChange::Team.into() }).expect("a member already");
     reset_stolen(&mut cluster, "kim", since);
     assert_eq!(listed(&cluster), ["eve"]);
 

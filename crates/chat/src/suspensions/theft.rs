@@ -58,7 +58,10 @@ fn entries_since(store: &Overlay<'_>, since: Timestamp) -> Result<Vec<AuditEntry
 /// Does nothing if the grant has ended already.
 fn take_back(context: &mut Context<'_, '_, '_>, grant: &Grant, since: Timestamp) -> Result<(), Failure> {
     match grant {
-        Grant::AdminGroup(group) => groups::roles::end_admin_role(context, group),
+        Grant::AdminGroup(group) => {
+            groups::roles::forget_admin(context.store, context.user); // The caller stays an admin.
+            groups::roles::end_admin_role(context, group)
+        }
         Grant::Admin(user) => end_admin(context, user),
         Grant::WholeTeam(user) => limit_again(context, user, since),
         Grant::JoinLink => Ok(join_link::end(context)?),

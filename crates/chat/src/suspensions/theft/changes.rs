@@ -144,7 +144,7 @@ fn of_on_call(team: Option<&UserName>, act: OnCallAct, name: Option<&Label>) -> 
     grant.map_or(Remedy::Review, Remedy::TakeBack)
 }
 
-/// What the thief of one account has done, also through the accounts that it has opened.
+/// The changes of one account's thief, also those through the accounts that it has opened.
 #[derive(Default)]
 pub(super) struct ThiefsChanges {
     pub(super) accounts: BTreeSet<UserName>,
@@ -181,6 +181,10 @@ impl ThiefsChanges {
                 self.accounts.insert(user.clone());
             }
             Remedy::TakeBack(grant) if grant.holder().is_none_or(|user| !spared.contains(&user)) => {
+                // The team's own receiver is gone, whether the thief has replaced or removed it.
+                if matches!(grant, Grant::RingReceiver(_)) {
+                    self.to_review.insert(change.name());
+                }
                 self.accounts.extend(grant.holder().cloned());
                 self.grants.insert(grant, change.name());
             }
