@@ -11,35 +11,46 @@ from .run import ROOT, Failure, Run, say
 PEERS = ROOT / "tools/benches/peers"
 SYSTEMS = {
     "lockstep": "**Lockstep**",
+    "unkept": "**Lockstep**, no page kept",
     "sockets": "**Lockstep**, 4 web sockets",
     "etcd": "etcd",
     "postgres": "PostgreSQL",
 }
-# By kind and number of clients.
+# By kind, number of clients, and case.
 WORKS = {
-    ("post", 256): "post, 256 clients",
-    ("post", 1): "post, 1 client",
-    ("newest", 64): "newest 100 of a channel, 64 clients",
-    ("one", 64): "one message by id, 64 clients",
+    ("post", 256, ""): "post, 256 clients",
+    ("post", 64, ""): "post, 64 clients",
+    ("post", 1, ""): "post, 1 client",
+    ("post", 1, "after a burst"): "the same, right after a burst",
+    ("star", 256, ""): "star, 256 clients",
+    ("star", 64, ""): "star, 64 clients",
+    ("newest", 64, ""): "newest 100, 64 clients",
+    ("starred", 64, ""): "starred list of 100, 64 clients",
+    ("one", 64, ""): "one message by id, 64 clients",
+    ("one", 1, "slow flushes"): "the same, 1 client, flushes of 40 ms",
+    ("one", 1, "slow flushes beside posts"): "the same, while others post",
 }
 
 
 def rates(run: Run) -> str:
-    rounds, window_ms, messages = (1, 500, 1_000) if run.is_quick else (3, 4_000, 100_000)
+    rounds, window_ms, channels = (1, 500, 10) if run.is_quick else (3, 4_000, 1_000)
     install("postgresql")
-    figures = _compare(run, "rates", rounds, window_ms, messages)
+    figures = _compare(run, "rates", rounds, window_ms, channels)
     if idle := [one["target"] for one in figures if not one["ops_per_s"]]:
         raise Failure(f"{idle[0]} has answered no request in {window_ms} ms. Repeat the part while nothing else runs")
 
     rows = []
     for work, title in WORKS.items():
-        of_work = [one for one in figures if (one["work"], one["clients"]) == work]
+        of_work = [one for one in figures if (one["work"], one["clients"], one["case"]) == work]
         for place, (system, ones) in enumerate(_by_system(of_work).items()):
             medians = [number(median(one[key] for one in ones)) for key in ("p50_ms", "p99_ms", "server_cpu_s")]
             rows.append(["" if place else title, system, spread([one["ops_per_s"] for one in ones]), *medians])
 
+    index_cpu_s = median(one["index_cpu_s"] for one in figures if one["index_cpu_s"] is not None)
+    rows.append(["the search index, for a post", SYSTEMS["lockstep"], "", "", "", number(index_cpu_s)])
+
     head = ["work", "system", "requests/s", "p50 ms", "p99 ms", "servers' CPU ms for a request"]
-    sizes = f"Lockstep and PostgreSQL begin with {messages:,} messages, and etcd with 20,000."
+    sizes = f"Each system begins with {channels:,} channels of 300 messages."
     return f"{table(head, rows)}\n\nMedians of {rounds} rounds of {window_ms / 1000:g} s. {sizes}"
 
 

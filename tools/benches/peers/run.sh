@@ -2,13 +2,13 @@
 # Runs the same work on Lockstep, etcd and PostgreSQL in turn, with three replicas each. README.md beside this file explains
 # the method. `python3 -m tools.figures rates failover` installs the servers, builds the load generator, and calls this script.
 #
-#   tools/benches/peers/run.sh PROGRAM FOLDER rates ROUNDS WINDOW_MS MESSAGES
+#   tools/benches/peers/run.sh PROGRAM FOLDER rates ROUNDS WINDOW_MS CHANNELS [SYSTEM...]
 #   tools/benches/peers/run.sh PROGRAM FOLDER failover ROUNDS
 #
 # FOLDER takes the data. It must be empty, and the user postgres must be able to enter it. Each figure is printed as a line of JSON.
 set -euo pipefail
 
-if [[ "${3:-} $#" != "rates 6" && "${3:-} $#" != "failover 4" ]]; then
+if [[ ("${3:-}" != rates || $# -lt 6) && "${3:-} $#" != "failover 4" ]]; then
   sed -n 's/^# \{0,1\}//;2,8p' "$0" >&2
   exit 2
 fi
@@ -16,9 +16,12 @@ lockstep=$(realpath "$1")
 work=$(realpath "$2")
 load=$(realpath "$(dirname "$0")/../../../target/peers/release/load")
 json="$work/figures.json"
-rounds="$4" window="${5:-0}" messages="${6:-0}"
+rounds="$4" window="${5:-0}" channels="${6:-1}"
+systems=("${@:7}")
+((${#systems[@]})) || systems=(lockstep etcd postgres)
 warm=$((window / 4))
-etcd_messages=20000 # KEYS in load/src/etcd.rs.
+people=256
+team=(--channels "$channels")
 cd "$work"
 
 say() {
@@ -94,17 +97,7 @@ run() {
   local target="$1" kind="$2" clients="$3" at="$4"
   shift 4
   load run --target "$target" --work "$kind" --clients "$clients" --at "$at" --pids "$(join "${pids[@]}")" --round "$round" \
-    --warm-ms "$warm" --window-ms "$window" --out "$json" "$@"
-}
-posts() {
-  local clients
-  for clients in 256 1; do
-    run "$1" post "$clients" "${@:2}"
-  done
-}
-reads() {
-  run "$1" newest 64 "${@:2}"
-  run "$1" one 64 "${@:2}"
+    --warm-ms "$warm" --window-ms "$window" --out "$json" "${team[@]}" "$@"
 }
 free_ports() {
   local line
@@ -118,7 +111,7 @@ start_lockstep() {
   local dir="$work/lockstep" i seeds
   if [[ ! -d "$dir" ]]; then
     mkdir -p "$dir"
-    free_ports 7
+    free_ports 10
     lockstep_ports=("${ports[@]}")
     head -c 32 /dev/urandom | base64 >"$dir/secret"
     chmod 600 "$dir/secret"
@@ -127,8 +120,16 @@ start_lockstep() {
   local p=("${lockstep_ports[@]}")
   seeds="127.0.0.1:${p[0]},127.0.0.1:${p[1]},127.0.0.1:${p[2]}"
   export LOCKSTEP__CLUSTER__SEEDS="$seeds" LOCKSTEP__CLUSTER__SECRET_FILE="$dir/secret" LOCKSTEP__LOGGER__LEVEL=warn
+  export LOCKSTEP__GATEWAY__REQUESTS_PER_SECOND_MAX=1000000 # A client in a closed loop is faster than any person.
   for i in 1 2 3; do
     start_lockstep_node "$i"
+  done
+  # Otherwise the witnesses form a view with the fastest node, and the highest one takes over only after 30 s.
+  for i in 0 1 2; do
+    for _ in {1..300}; do
+      ! (: <"/dev/tcp/127.0.0.1/${p[i]}") 2>/dev/null || break
+      sleep 0.1
+    done
   done
   for i in 1 2; do
     start "lockstep-gateway-$i" env LOCKSTEP__GATEWAY__NAME="gateway-$i" LOCKSTEP__GATEWAY__LISTEN="127.0.0.1:${p[2 + i]}" \
@@ -136,13 +137,15 @@ start_lockstep() {
   done
   at="127.0.0.1:${p[3]},127.0.0.1:${p[4]}"
   all="$at"
+  metrics_at="127.0.0.1:${p[7]},127.0.0.1:${p[8]},127.0.0.1:${p[9]}"
   find_lockstep
 }
 find_lockstep() {
-  load primary --target lockstep --at "$at" >"$work/primary"
+  load primary --target lockstep --at "$at" "${team[@]}" >"$work/primary"
 }
 start_lockstep_node() {
   start "lockstep-$1" env LOCKSTEP__NODE__ID="$1" LOCKSTEP__NODE__DATA_DIR="$work/lockstep/node-$1" \
+    LOCKSTEP__METRICS__LISTEN="127.0.0.1:${lockstep_ports[$1 + 6]}" \
     LOCKSTEP__NODE__LISTEN="127.0.0.1:${lockstep_ports[$1 - 1]}" "$lockstep" node --config "$work/lockstep/empty.toml"
 }
 
@@ -219,10 +222,6 @@ start_postgres() {
   fi
   at="127.0.0.1:${postgres_ports[0]}"
   until_postgres "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming' AND sync_state IN ('sync', 'quorum')" 2
-  if [[ ! -e "$work/postgres-filled" ]]; then
-    load fill --target postgres --count "$messages" --at "$at"
-    touch "$work/postgres-filled"
-  fi
 }
 make_postgres() {
   local i dir="$work/postgres"
@@ -252,27 +251,72 @@ postgres_names="FIRST 2 (n2, n3)"
 
 # The workloads.
 
-measure_lockstep() {
-  if [[ ! -e "$work/lockstep-filled" ]]; then
-    say "fills a channel of Lockstep with $messages messages"
-    load fill --target lockstep --count "$messages" --at "$at"
-    touch "$work/lockstep-filled"
-  fi
-  posts lockstep "$at"
-  run sockets post 256 "$at"
-  reads lockstep "$at"
+# Gives each person an account and a token.
+sign_up() {
+  local person config=(--config "$work/lockstep/operator.toml")
+  printf '[node]\nid = 1\ndata_dir = "node-1"\nlisten = "127.0.0.1:%s"\n' "${lockstep_ports[0]}" >"${config[1]}"
+  "$lockstep" user add admin --admin "${config[@]}" >/dev/null
+  for ((person = 0; person < people; person++)); do
+    "$lockstep" user add "p$person" "${config[@]}" >/dev/null
+    "$lockstep" token create "p$person" load "${config[@]}" >>"$work/tokens"
+  done 2>>"$work/sign-up.log"
+  "$lockstep" auth on "${config[@]}"
+  team+=(--team-folder "$work")
 }
-measure_etcd() {
-  if [[ ! -e "$work/etcd-filled" ]]; then
-    load fill --target etcd --count "$etcd_messages" --at "$at"
-    touch "$work/etcd-filled"
-  fi
-  posts etcd "$at"
-  reads etcd "$at"
+until_indexed() {
+  [[ "$1" != lockstep ]] || load index --at "$metrics_at"
 }
-measure_postgres() {
-  posts postgres "$at"
-  reads postgres "$at"
+
+# Each of these phases takes the name of the system that runs.
+
+fill() {
+  [[ "$1" != lockstep ]] || sign_up
+  load fill --target "$1" --at "$at" "${team[@]}"
+  until_indexed "$1"
+}
+reads() {
+  local warm="$window" # After a start, the caches of each system must see all channels.
+  run "$1" one 64 "$at"
+  run "$1" newest 64 "$at" --posts-per-s 200
+  [[ "$1" == etcd ]] || run "$1" starred 64 "$at" --posts-per-s 200
+  if [[ "$1" == lockstep ]]; then
+    run unkept newest 64 "$at" --posts-per-s 200
+    run unkept starred 64 "$at" --posts-per-s 200
+  fi
+}
+writes() {
+  run "$1" post 1 "$at"
+  run "$1" star 64 "$at"
+  run "$1" star 256 "$at"
+  until_indexed "$1"
+  run "$1" post 64 "$at"
+  run "$1" post 1 "$at" --case "after a burst"
+  until_indexed "$1"
+  if [[ "$1" == lockstep ]]; then
+    run lockstep post 256 "$at" --indexes-at "$metrics_at"
+    run sockets post 256 "$at" --indexes-at "$metrics_at"
+  else
+    run "$1" post 256 "$at"
+  fi
+}
+slow_flushes() {
+  echo 40 >"$LOCKSTEP_FAIL_FLUSH_WHILE"
+  run lockstep one 1 "$at" --case "slow flushes"
+  run lockstep one 1 "$at" --case "slow flushes beside posts" --posts-per-s 100
+  rm "$LOCKSTEP_FAIL_FLUSH_WHILE"
+}
+
+# phase PHASE ROUNDS SYSTEM...: in each round, the systems run it in turn.
+phase() {
+  local name
+  for ((round = 1; round <= $2; round++)); do
+    for name in "${@:3}"; do
+      say "$1, round $round: $name"
+      "start_$name"
+      "$1" "$name"
+      stop_all
+    done
+  done
 }
 
 # Lockstep gets a new cluster, because a node that crashes repeatedly is put on probation for minutes.
@@ -308,13 +352,10 @@ if [[ "$3" == failover ]]; then
   failover lockstep renew_lockstep
   failover etcd restart_member start_etcd_member find_etcd
 else
-  for ((round = 1; round <= rounds; round++)); do
-    for name in lockstep etcd postgres; do
-      say "round $round: $name"
-      "start_$name"
-      "measure_$name"
-      stop_all
-    done
-  done
+  # The reads come first, because the writes leave each system with other data.
+  phase fill 1 "${systems[@]}"
+  phase reads "$rounds" "${systems[@]}"
+  LOCKSTEP_FAIL_FLUSH_WHILE="$work/flush-ms" phase slow_flushes 1 lockstep
+  phase writes "$rounds" "${systems[@]}"
 fi >&2
 cat "$json"

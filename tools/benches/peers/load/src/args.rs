@@ -5,6 +5,8 @@ use std::path::PathBuf;
 use clap::{Parser, Subcommand, ValueEnum};
 use serde::Serialize;
 
+use crate::work::Team;
+
 /// Drives and measures Lockstep and its peers. `run.sh` calls it.
 #[derive(Parser)]
 pub struct Args {
@@ -17,28 +19,26 @@ pub struct Args {
 pub enum Command {
     /// Measures one kind of work against a running cluster, and appends the figure to a file.
     Run(Run),
-    /// Fills a channel with messages for the read workloads.
+    /// Stores the messages and stars with which the team begins.
     Fill {
         #[arg(long)]
         target: Target,
-        #[arg(long)]
-        count: u64,
         #[command(flatten)]
-        at: Addresses,
+        cluster: Cluster,
     },
     /// Waits until all replicas serve, and prints which address the primary has, counted from 1.
     Primary {
         #[arg(long)]
         target: Target,
         #[command(flatten)]
-        at: Addresses,
+        cluster: Cluster,
     },
     /// Kills a process under 8 writers, and appends how long it takes until one succeeds again.
     Failover {
         #[arg(long)]
         target: Target,
         #[command(flatten)]
-        at: Addresses,
+        cluster: Cluster,
         /// The process to kill.
         #[arg(long)]
         pid: u32,
@@ -46,6 +46,12 @@ pub enum Command {
         round: u32,
         #[arg(long)]
         out: PathBuf,
+    },
+    /// Waits until Lockstep's search indexes are current.
+    Index {
+        /// The metrics ports of the data nodes.
+        #[arg(long, value_delimiter = ',', required = true)]
+        at: Vec<String>,
     },
     /// Prints free ports.
     Ports { count: usize },
@@ -64,6 +70,15 @@ pub struct Run {
     /// The number of connections, if clients share them. The default depends on the system.
     #[arg(long)]
     pub connections: Option<usize>,
+    /// Tells this figure from others of the same work.
+    #[arg(long, default_value = "")]
+    pub case: String,
+    /// Other people post at this rate meanwhile.
+    #[arg(long, default_value_t = 0)]
+    pub posts_per_s: u32,
+    /// The metrics ports of Lockstep's data nodes. The run then also measures the work that their search indexes have left.
+    #[arg(long, value_delimiter = ',')]
+    pub indexes_at: Vec<String>,
     /// The warm-up time, in milliseconds.
     #[arg(long, default_value_t = 1_000)]
     pub warm_ms: u64,
@@ -81,15 +96,17 @@ pub struct Run {
     #[arg(long)]
     pub out: PathBuf,
     #[command(flatten)]
-    pub at: Addresses,
+    pub cluster: Cluster,
 }
 
-/// Where the servers listen.
-#[derive(clap::Args)]
-pub struct Addresses {
+/// Where the servers listen, and what they hold.
+#[derive(Clone, clap::Args)]
+pub struct Cluster {
     /// Each host:port.
     #[arg(long, value_delimiter = ',', required = true)]
     pub at: Vec<String>,
+    #[command(flatten)]
+    pub team: Team,
 }
 
 /// The measured system.
@@ -97,6 +114,8 @@ pub struct Addresses {
 #[serde(rename_all = "lowercase")]
 pub enum Target {
     Lockstep,
+    /// Lockstep, where no two requests ask for the same page.
+    Unkept,
     Sockets,
     Etcd,
     Postgres,
@@ -108,8 +127,7 @@ impl Target {
         match self {
             Self::Sockets => crate::sockets::CONNECTIONS_MAX.min(clients),
             Self::Etcd => crate::etcd::CONNECTIONS_MAX.min(clients),
-            Self::Postgres => crate::postgres::CONNECTIONS_MAX.min(clients),
-            Self::Lockstep => clients,
+            Self::Lockstep | Self::Unkept | Self::Postgres => clients,
         }
     }
 }
@@ -120,8 +138,12 @@ impl Target {
 pub enum Work {
     /// One message of 256 bytes is stored.
     Post,
+    /// A message gets the client's star.
+    Star,
     /// The newest 100 messages of a channel.
     Newest,
+    /// The newest 100 starred messages of a channel.
+    Starred,
     /// One message, by its id.
     One,
 }

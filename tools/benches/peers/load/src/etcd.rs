@@ -4,75 +4,81 @@
 //! keys of a range for every answer, so an open range gets slower with every message. The range therefore ends at the
 //! 100th message that the client already knows. Newer messages sort first, so the limit still gives the newest 100.
 
-use anyhow::{Result, ensure};
-use etcd_client::{GetOptions, KvClient, Txn, TxnOp};
+use std::time::UNIX_EPOCH;
 
-use crate::args::Work;
-use crate::work::{Client, PAGE, Texts};
+use anyhow::{Result, bail, ensure};
+use etcd_client::{Compare, CompareOp, GetOptions, KvClient, Txn, TxnOp};
+
+use crate::args::{Cluster, Work};
+use crate::work::{Client, PAGE, Team, Texts};
 
 /// All clients share these connections. Fewer are slower, and more are not faster.
 pub const CONNECTIONS_MAX: usize = 16;
-/// The channel that is read.
-const READ: &str = "read/";
-/// The number of keys under `READ`.
-pub const KEYS: u64 = 20_000;
 /// Writes of one transaction while filling; etcd takes up to 128.
 const FILL_BATCH: u64 = 100;
 
 pub struct EtcdClient {
     kv: KvClient,
-    /// Different for each client and run, so that every post is a key of its own.
-    prefix: String,
-    posted: u64,
+    person: usize,
+    team: Team,
     texts: Texts,
 }
 
-pub async fn connect(at: &[String], count: usize, connections: usize) -> Result<Vec<EtcdClient>> {
+async fn open(at: &str) -> Result<KvClient> {
+    Ok(etcd_client::Client::connect([format!("http://{at}")], None).await?.kv_client())
+}
+
+pub async fn connect(Cluster { at, team }: &Cluster, count: usize, connections: usize) -> Result<Vec<EtcdClient>> {
     let mut shared = Vec::new();
     for at in at.iter().cycle().take(connections) {
-        let client = etcd_client::Client::connect([format!("http://{at}")], None).await?;
-        shared.push(client.kv_client());
+        shared.push(open(at).await?);
     }
-    let client = |kv: &KvClient| EtcdClient {
-        kv: kv.clone(),
-        prefix: format!("posted/{:016x}/", fastrand::u64(..)),
-        posted: 0,
-        texts: Texts::new(),
-    };
-    Ok(shared.iter().cycle().take(count).map(client).collect())
+    let client = |(person, kv)| EtcdClient { kv, person, team: team.clone(), texts: Texts::new() };
+    Ok(shared.into_iter().cycle().take(count).enumerate().map(client).collect())
 }
 
-fn key(number: u64) -> String {
-    format!("{READ}{:020}", u64::MAX - number)
+fn key(channel: u64, number: u64) -> String {
+    format!("c{channel}/{:020}", u64::MAX - number)
 }
 
-/// Fills the channel that is read.
-pub async fn fill(at: &[String], count: u64) -> Result<()> {
-    let mut kv = etcd_client::Client::connect([format!("http://{}", at[0])], None).await?.kv_client();
+/// Stores no stars, because etcd cannot join them with their messages.
+pub async fn fill(Cluster { at, team }: &Cluster) -> Result<()> {
+    let mut kv = open(&at[0]).await?;
     let mut texts = Texts::new();
-    for first in (0..count).step_by(FILL_BATCH as usize) {
-        let numbers = first..(first + FILL_BATCH).min(count);
-        let puts: Vec<_> = numbers.map(|number| TxnOp::put(key(number), texts.take(), None)).collect();
-        ensure!(kv.txn(Txn::new().and_then(puts)).await?.succeeded(), "a transaction without a condition failed");
+    for first in (0..team.messages()).step_by(FILL_BATCH as usize) {
+        let numbers = first..(first + FILL_BATCH).min(team.messages());
+        let put = |number| TxnOp::put(key(team.channel_of(number), number), texts.take(), None);
+        let stored = kv.txn(Txn::new().and_then(Vec::from_iter(numbers.map(put)))).await?;
+        ensure!(stored.succeeded(), "a transaction without a condition failed");
     }
     Ok(())
 }
 
 impl Client for EtcdClient {
     async fn call(&mut self, work: Work) -> Result<()> {
+        let message = self.team.any_message();
+        let channel = self.team.channel_of(message);
         match work {
             Work::Post => {
-                self.posted += 1;
-                let key = format!("{}{:012}", self.prefix, self.posted);
-                self.kv.put(key, self.texts.take(), None).await?;
+                let number = u64::try_from(UNIX_EPOCH.elapsed()?.as_nanos())?;
+                self.kv.put(key(channel, number), self.texts.take(), None).await?;
+            }
+            Work::Star => {
+                let key = key(channel, message);
+                let star = TxnOp::put(format!("stars/{key}/p{}", self.person), "", None);
+                let exists = Compare::version(&*key, CompareOp::Greater, 0);
+                let starred = self.kv.txn(Txn::new().when([exists]).and_then([star, TxnOp::get(key, None)])).await?;
+                ensure!(starred.succeeded(), "a message is missing");
             }
             Work::Newest => {
-                let newest = GetOptions::new().with_range(key(KEYS - 1 - PAGE as u64)).with_limit(PAGE as i64);
-                let found = self.kv.get(READ, Some(newest)).await?.kvs().len();
+                let before_page = self.team.messages() - self.team.channels * PAGE as u64 - 1;
+                let newest = GetOptions::new().with_range(key(channel, before_page)).with_limit(PAGE as i64);
+                let found = self.kv.get(format!("c{channel}/"), Some(newest)).await?.kvs().len();
                 ensure!(found == PAGE, "a page of {found}");
             }
+            Work::Starred => bail!("etcd has no request for a starred list"),
             Work::One => {
-                let found = self.kv.get(key(fastrand::u64(..KEYS)), None).await?.kvs().len();
+                let found = self.kv.get(key(channel, message), None).await?.kvs().len();
                 ensure!(found == 1, "{found} of one message");
             }
         }

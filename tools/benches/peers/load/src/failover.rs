@@ -12,7 +12,7 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use serde::Serialize;
 
-use crate::args::{Target, Work};
+use crate::args::{Cluster, Target, Work};
 use crate::work::Client;
 use crate::{etcd, lockstep};
 
@@ -43,12 +43,14 @@ struct Written {
 }
 
 /// Measures one failover. Fails if no write succeeds before the kill, or none in time after it.
-pub async fn measure(target: Target, at: &[String], pid: u32, round: u32) -> Result<Failover> {
+pub async fn measure(target: Target, cluster: &Cluster, pid: u32, round: u32) -> Result<Failover> {
+    let team = cluster.team.clone();
+    let only = move |at| Cluster { at: vec![at], team: team.clone() };
     let failover_ms = match target {
-        Target::Lockstep | Target::Sockets => {
-            observe(pid, at, async |at| lockstep::connect(&[at], 1, Work::Post).await).await?
+        Target::Lockstep | Target::Unkept | Target::Sockets => {
+            observe(pid, &cluster.at, async move |at| lockstep::connect(&only(at), 1, target).await).await?
         }
-        Target::Etcd => observe(pid, at, async |at| etcd::connect(&[at], 1, 1).await).await?,
+        Target::Etcd => observe(pid, &cluster.at, async move |at| etcd::connect(&only(at), 1, 1).await).await?,
         Target::Postgres => {
             bail!("{target:?} does not fail over by itself")
         }

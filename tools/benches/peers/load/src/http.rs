@@ -61,22 +61,26 @@ fn parse(bytes: &[u8]) -> Result<Option<(u16, usize, usize)>> {
     Ok(Some((response.code.context("an answer without a status")?, head, body)))
 }
 
-/// A request with a body of JSON, ready to be sent.
-pub fn post(path: &str, json: &str) -> Vec<u8> {
-    let length = json.len();
-    format!(
-        "POST {path} HTTP/1.1\r\nHost: load\r\nContent-Type: application/json\r\nContent-Length: {length}\r\n\r\n{json}"
-    )
-    .into_bytes()
+/// A request that is ready to be sent. An empty token or body is left out.
+pub fn request(method: &str, path: &str, token: &str, json: &str) -> Vec<u8> {
+    let mut request = format!("{method} {path} HTTP/1.1\r\nHost: localhost\r\n");
+    if !token.is_empty() {
+        request.extend(["Authorization: Bearer ", token, "\r\n"]);
+    }
+    if !json.is_empty() {
+        request += &format!("Content-Type: application/json\r\nContent-Length: {}\r\n", json.len());
+    }
+    request.extend(["\r\n", json]);
+    request.into_bytes()
 }
 
-/// A request without a body, ready to be sent.
-pub fn get(path: &str) -> Vec<u8> {
-    format!("GET {path} HTTP/1.1\r\nHost: load\r\n\r\n").into_bytes()
-}
-
-/// Sends one request on a new connection, and expects status 200 with JSON. Uses HTTP/1.0 to avoid chunked answers.
+/// Like `ask_for_text`, for an answer in JSON.
 pub async fn ask(at: &str, request: &[u8]) -> Result<Value> {
+    Ok(serde_json::from_str(&ask_for_text(at, request).await?)?)
+}
+
+/// Sends one request on a new connection, and expects status 200. Uses HTTP/1.0 to avoid chunked answers.
+pub async fn ask_for_text(at: &str, request: &[u8]) -> Result<String> {
     let mut http = Http::connect(at).await?;
     let old = String::from_utf8_lossy(request).replacen("HTTP/1.1", "HTTP/1.0", 1);
     http.stream.write_all(old.as_bytes()).await?;
@@ -86,5 +90,5 @@ pub async fn ask(at: &str, request: &[u8]) -> Result<Value> {
     let mut response = httparse::Response::new(&mut headers);
     let httparse::Status::Complete(head) = response.parse(&answer)? else { bail!("{at}: half an answer") };
     ensure!(response.code == Some(200), "{at}: status {:?}", response.code);
-    Ok(serde_json::from_slice(&answer[head..])?)
+    Ok(String::from_utf8(answer.split_off(head))?)
 }

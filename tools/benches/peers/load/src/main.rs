@@ -9,8 +9,8 @@
 mod args;
 mod etcd;
 mod failover;
-mod fill;
 mod http;
+mod index;
 mod lockstep;
 mod measure;
 mod ports;
@@ -27,8 +27,8 @@ use anyhow::{Context as _, Result};
 use clap::Parser as _;
 use serde::Serialize;
 
-use args::{Args, Command, Target};
-use measure::{Outcome, Plan};
+use args::{Args, Cluster, Command, Target};
+use measure::{Outcome, measure};
 
 fn main() -> Result<()> {
     match Args::parse().command {
@@ -36,11 +36,12 @@ fn main() -> Result<()> {
             let outcome = runtime(run.threads)?.block_on(measure_target(&run))?;
             append(&run.out, &outcome)
         }
-        Command::Fill { target, count, at } => runtime(1)?.block_on(fill::fill(target, count, &at.at)),
-        Command::Primary { target, at } => runtime(1)?.block_on(primary::print(target, &at.at)),
-        Command::Failover { target, at, pid, round, out } => {
-            append(&out, &runtime(1)?.block_on(failover::measure(target, &at.at, pid, round))?)
+        Command::Fill { target, cluster } => runtime(1)?.block_on(fill(target, &cluster)),
+        Command::Primary { target, cluster } => runtime(1)?.block_on(primary::print(target, &cluster)),
+        Command::Failover { target, cluster, pid, round, out } => {
+            append(&out, &runtime(1)?.block_on(failover::measure(target, &cluster, pid, round))?)
         }
+        Command::Index { at } => runtime(1)?.block_on(index::until_current(&at)),
         Command::Ports { count } => ports::print(count),
     }
 }
@@ -57,16 +58,24 @@ fn runtime(threads: usize) -> Result<tokio::runtime::Runtime> {
     builder.enable_all().build().context("the runtime does not start")
 }
 
-/// Connects all clients, then measures.
+async fn fill(target: Target, cluster: &Cluster) -> Result<()> {
+    match target {
+        Target::Lockstep | Target::Unkept | Target::Sockets => lockstep::fill(cluster).await,
+        Target::Etcd => etcd::fill(cluster).await,
+        Target::Postgres => postgres::fill(cluster).await,
+    }
+}
+
 async fn measure_target(run: &args::Run) -> Result<Outcome> {
-    let (at, count) = (&run.at.at, run.clients);
-    let connections = run.connections.unwrap_or_else(|| run.target.connections(count)).clamp(1, count);
-    let plan = Plan::new(run, connections);
-    match run.target {
-        Target::Lockstep => measure::measure(lockstep::connect(at, count, run.work).await?, &plan).await,
-        Target::Sockets => measure::measure(sockets::connect(at, count, connections).await?, &plan).await,
-        Target::Etcd => measure::measure(etcd::connect(at, count, connections).await?, &plan).await,
-        Target::Postgres => measure::measure(postgres::connect(at, count, connections).await?, &plan).await,
+    let (cluster, target) = (&run.cluster, run.target);
+    let connections = run.connections.unwrap_or_else(|| target.connections(run.clients)).clamp(1, run.clients);
+    match target {
+        Target::Lockstep | Target::Unkept => {
+            measure(run, async |count, _| lockstep::connect(cluster, count, target).await).await
+        }
+        Target::Sockets => measure(run, async |count, _| sockets::connect(cluster, count, connections).await).await,
+        Target::Etcd => measure(run, async |count, _| etcd::connect(cluster, count, connections).await).await,
+        Target::Postgres => measure(run, async |count, work| postgres::connect(cluster, count, work).await).await,
     }
 }
 

@@ -6,8 +6,8 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, Result, bail, ensure};
 use serde_json::Value;
 
-use crate::args::Target;
-use crate::http;
+use crate::args::{Cluster, Target};
+use crate::{http, lockstep};
 
 /// The timeout for the whole cluster to serve. Lockstep's highest node asks to take over only every 30 s, and one
 /// request may fail.
@@ -19,10 +19,10 @@ const ANSWER: Duration = Duration::from_secs(2);
 
 /// Prints the primary's position in `at`, counted from 1. For Lockstep, `at` lists gateways, and the node id is
 /// printed.
-pub async fn print(target: Target, at: &[String]) -> Result<()> {
+pub async fn print(target: Target, cluster: &Cluster) -> Result<()> {
     let limit = Instant::now() + LIMIT;
     loop {
-        let found = tokio::time::timeout(ANSWER, find(target, at)).await.context("no answer in time").flatten();
+        let found = tokio::time::timeout(ANSWER, find(target, cluster)).await.context("no answer in time").flatten();
         match found {
             Ok(position) => {
                 println!("{position}");
@@ -34,19 +34,20 @@ pub async fn print(target: Target, at: &[String]) -> Result<()> {
     }
 }
 
-async fn find(target: Target, at: &[String]) -> Result<u64> {
+async fn find(target: Target, cluster: &Cluster) -> Result<u64> {
     match target {
-        Target::Lockstep | Target::Sockets => find_lockstep(at).await,
-        Target::Etcd => find_etcd(at).await,
+        Target::Lockstep | Target::Unkept | Target::Sockets => find_lockstep(cluster).await,
+        Target::Etcd => find_etcd(&cluster.at).await,
         Target::Postgres => bail!("{target:?} has a fixed primary"),
     }
 }
 
 /// Succeeds if every gateway sees three replicas, and the highest is the primary.
-async fn find_lockstep(at: &[String]) -> Result<u64> {
+async fn find_lockstep(Cluster { at, team }: &Cluster) -> Result<u64> {
+    let token = lockstep::tokens(team)?.pop().unwrap_or_default();
     let mut primary = 0;
     for at in at {
-        let cluster = http::ask(at, &http::get("/v1/cluster")).await?;
+        let cluster = http::ask(at, &http::request("GET", "/v1/cluster", &token, "")).await?;
         let replicas = cluster["view"]["replicas"].as_array().context("no replicas")?;
         ensure!(replicas.len() == 3, "{} replicas", replicas.len());
         primary = cluster["view"]["primary"].as_u64().context("no primary")?;
@@ -60,7 +61,7 @@ async fn find_lockstep(at: &[String]) -> Result<u64> {
 async fn find_etcd(at: &[String]) -> Result<u64> {
     let mut states: Vec<Value> = Vec::new();
     for at in at {
-        states.push(http::ask(at, &http::post("/v3/maintenance/status", "{}")).await?);
+        states.push(http::ask(at, &http::request("POST", "/v3/maintenance/status", "", "{}")).await?);
     }
     let same = |key: &str| states.iter().all(|state| state[key].is_string() && state[key] == states[0][key]);
     ensure!(same("leader") && same("raftAppliedIndex"), "they do not agree yet");

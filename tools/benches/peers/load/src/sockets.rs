@@ -9,9 +9,11 @@ use futures_util::{SinkExt as _, StreamExt as _};
 use serde::Deserialize;
 use tokio::sync::{mpsc, oneshot};
 use tokio_tungstenite::tungstenite::Message;
+use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
 
-use crate::args::Work;
-use crate::work::{Client, Texts};
+use crate::args::{Cluster, Work};
+use crate::lockstep;
+use crate::work::{Client, Team, Texts};
 
 pub const CONNECTIONS_MAX: usize = 4;
 
@@ -27,6 +29,7 @@ struct Socket {
 
 pub struct SocketClient {
     socket: Socket,
+    team: Team,
     texts: Texts,
 }
 
@@ -36,19 +39,20 @@ struct Answer {
     status: Option<u16>,
 }
 
-pub async fn connect(at: &[String], count: usize, connections: usize) -> Result<Vec<SocketClient>> {
+pub async fn connect(Cluster { at, team }: &Cluster, count: usize, connections: usize) -> Result<Vec<SocketClient>> {
     let mut sockets = Vec::new();
-    for at in at.iter().cycle().take(connections) {
-        sockets.push(open(at).await?);
+    for (at, token) in at.iter().cycle().zip(lockstep::tokens(team)?.iter().cycle()).take(connections) {
+        sockets.push(open(at, token).await?);
     }
-    let client = |socket: &Socket| SocketClient { socket: socket.clone(), texts: Texts::new() };
+    let client = |socket: &Socket| SocketClient { socket: socket.clone(), team: team.clone(), texts: Texts::new() };
     Ok(sockets.iter().cycle().take(count).map(client).collect())
 }
 
-async fn open(at: &str) -> Result<Socket> {
-    let url = format!("ws://{at}/v1/socket?events=false");
+async fn open(at: &str, token: &str) -> Result<Socket> {
+    let mut request = format!("ws://{at}/v1/socket?events=false").into_client_request()?;
+    request.headers_mut().insert("authorization", format!("Bearer {token}").parse()?);
     let nodelay = true; // As in the clients of all other systems. Otherwise a request may wait 40 ms to be sent.
-    let opened = tokio_tungstenite::connect_async_with_config(url, None, nodelay).await;
+    let opened = tokio_tungstenite::connect_async_with_config(request, None, nodelay).await;
     let (stream, _) = opened.with_context(|| format!("{at}: opens no socket"))?;
     let (mut sink, mut stream) = stream.split();
     let (requests, mut due) = mpsc::unbounded_channel();
@@ -85,9 +89,10 @@ impl Client for SocketClient {
     async fn call(&mut self, work: Work) -> Result<()> {
         ensure!(work == Work::Post, "sockets are measured with posts");
         let n = self.socket.last.fetch_add(1, Ordering::Relaxed);
-        let text = self.texts.take();
-        let request =
-            format!(r#"{{"n":{n},"method":"POST","path":"/v1/channels/posted/messages","body":{{"text":"{text}"}}}}"#);
+        let (channel, text) = (self.team.any_channel(), self.texts.take());
+        let request = format!(
+            r#"{{"n":{n},"method":"POST","path":"/v1/channels/c{channel}/messages","body":{{"text":"{text}"}}}}"#
+        );
         let (answer, answered) = oneshot::channel();
         self.socket.waiting.lock().unwrap_or_else(PoisonError::into_inner).insert(n, answer);
         self.socket.requests.send(Message::text(request))?;
