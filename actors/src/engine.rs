@@ -27,6 +27,7 @@ mod journal;
 mod journal_space;
 mod manifests;
 mod mark;
+pub(crate) mod reader;
 pub(crate) mod reserve;
 mod rows;
 mod tables;
@@ -42,10 +43,10 @@ use journal_space::JournalSpace;
 use lockstep_chat::table::stamps::{SLOTS, Stamps};
 use lockstep_chat::{CopyName, changes};
 use lockstep_protocol::storage::kv::{Direction, KeyRange, Kv, ReadKv, Table, TableError, Visit, WriteBatch};
-use lockstep_protocol::walls::{self, halting};
+use lockstep_protocol::walls::halting;
 use mark::Mark;
 use reserve::Reserve;
-use rows::Rows;
+use rows::{ChangedRows, Rows};
 use std::fmt;
 use std::fs::{self, File};
 use std::io;
@@ -98,7 +99,7 @@ pub struct Engine {
     tables: Tables,
     database: Database,
     /// Held while a batch is written. See [`Freezer::freeze`].
-    writing: Arc<Mutex<()>>,
+    writing: Arc<Mutex<ChangedRows>>,
     pub(crate) stamps: Arc<Stamps>,
     rows: Rows,
     faults: FaultPlan,
@@ -142,7 +143,7 @@ pub struct Freezer {
     place: PathBuf,
     database: Database,
     tables: Tables,
-    writing: Arc<Mutex<()>>,
+    writing: Arc<Mutex<ChangedRows>>,
     stamps: Arc<Stamps>,
 }
 
@@ -165,6 +166,10 @@ impl Freezer {
     /// finishes a table, all earlier sequence numbers become visible.
     pub fn freeze(&self) -> Frozen {
         let _writing = crate::lock(&self.writing);
+        self.freeze_between_writes()
+    }
+
+    fn freeze_between_writes(&self) -> Frozen {
         Frozen { snapshot: self.database.snapshot(), as_of: self.stamps.now(), tables: self.tables.clone() }
     }
 }
@@ -482,7 +487,6 @@ fn scan_pairs<I: DoubleEndedIterator<Item = Guard>>(
 impl ReadKv for Engine {
     fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, TableError> {
         let read = || {
-            walls::plant("engine", &format_args!("{}", key.escape_ascii()));
             let value = self.tables.of(table, key).get(key).map_err(engine_error)?;
             Ok(value.map(|value| value.to_vec()))
         };
@@ -512,11 +516,12 @@ impl Kv for Engine {
                 sync_folders(&self.directory.join("engine"))?;
             }
         }
-        let _writing = crate::lock(&self.writing);
+        let mut writing = crate::lock(&self.writing);
         changes::stamp(&self.stamps, &*self, &batch)?;
         let mut writes = self.database.batch();
         for (table, key, value) in batch.writes {
             self.rows.forget(table, &key);
+            writing.add(table, &key);
             let keyspace = self.tables.of(table, &key);
             match value {
                 Some(value) => writes.insert(keyspace, key, value),
@@ -531,7 +536,8 @@ impl Kv for Engine {
         self.reserve.make_space(0); // For the new lists of tables.
         self.is_dirty = true;
         let _compaction = self.tables.exclude_compaction();
-        let _writing = crate::lock(&self.writing);
+        let mut writing = crate::lock(&self.writing);
+        *writing = ChangedRows::All;
         self.stamps.before_clear();
         self.rows = Rows::default();
         self.retired.take_if(|_| table == Table::Log);

@@ -1,7 +1,8 @@
 //! The actor `Storage`: takes the requests of all other actors for the log, the store and the vote.
 //!
 //! It receives [`Ask`], and passes the requests in order to the storage thread (`storage/thread.rs`). Disk operations
-//! block, so they need a thread of their own. That thread sends the results to the actors that asked.
+//! block, so they need a thread of their own. That thread sends the results to the actors that asked. Queries go to
+//! another thread (`storage/queries.rs`).
 //!
 //! The actor first lets the outbox send the messages of the same step. A woken storage thread often takes the core of
 //! the thread that woke it. Votes and commits would then wait for this node's disk, although the other nodes could work.
@@ -11,6 +12,7 @@
 mod eraser;
 pub mod guard;
 mod indexer;
+mod queries;
 mod thread;
 mod walks;
 

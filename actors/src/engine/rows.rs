@@ -1,10 +1,11 @@
 //! Caches the few records that nearly every call looks up: tokens, accounts with their groups, channels and the
 //! cluster's state.
 //!
-//! A lookup in the engine asks up to a dozen tables. Only the storage thread uses this cache, and it makes all writes.
+//! A lookup in the engine asks up to a dozen tables. The storage thread and the reader each have their own cache.
 
 use lockstep_chat::{hot_list_of, is_hot_key};
 use lockstep_protocol::storage::kv::{KeyRange, Table, TableError};
+use lockstep_protocol::walls;
 use std::cell::{Cell, RefCell};
 use std::collections::HashMap;
 
@@ -13,6 +14,8 @@ const PROTOCOL_KINDS: &[u8] = b"bg";
 /// The cache is cleared when it is full.
 const BYTES_MAX: usize = 16 << 20;
 const ROW_BYTES: usize = 100;
+/// Only the primary reads, so the list of any other node must not grow.
+const CHANGED_MAX: usize = 4_096;
 
 type Value = Option<Vec<u8>>;
 
@@ -32,6 +35,34 @@ fn list_of(table: Table, key: &[u8]) -> Option<&[u8]> {
     if table == Table::Store { hot_list_of(key) } else { None }
 }
 
+/// The row of the cache that a write of this key outdates.
+fn row_of(table: Table, key: &[u8]) -> Option<&[u8]> {
+    if is_cached(table, key) { Some(key) } else { list_of(table, key) }
+}
+
+/// The rows that were written since the reader's last snapshot.
+pub enum ChangedRows {
+    Listed(Vec<Box<[u8]>>),
+    All,
+}
+
+impl Default for ChangedRows {
+    fn default() -> Self {
+        Self::Listed(Vec::new())
+    }
+}
+
+impl ChangedRows {
+    pub fn add(&mut self, table: Table, key: &[u8]) {
+        if let (Self::Listed(rows), Some(row)) = (&mut *self, row_of(table, key)) {
+            rows.push(row.into());
+            if rows.len() > CHANGED_MAX {
+                *self = Self::All;
+            }
+        }
+    }
+}
+
 fn size(key: &[u8], value: &Value) -> usize {
     ROW_BYTES + key.len() + value.as_ref().map_or(0, Vec::len)
 }
@@ -43,6 +74,10 @@ impl Rows {
         key: &[u8],
         read: impl FnOnce() -> Result<Value, TableError>,
     ) -> Result<Value, TableError> {
+        let read = || {
+            walls::plant("engine", &format_args!("{}", key.escape_ascii()));
+            read()
+        };
         if !is_cached(table, key) {
             return read();
         }
@@ -76,9 +111,20 @@ impl Rows {
     }
 
     pub fn forget(&mut self, table: Table, key: &[u8]) {
-        if let Some(key) = is_cached(table, key).then_some(key).or_else(|| list_of(table, key)) {
-            *self.bytes.get_mut() -= self.by_key.get_mut().remove(key).map_or(0, |value| size(key, &value));
+        if let Some(row) = row_of(table, key) {
+            self.remove(row);
         }
+    }
+
+    pub fn forget_changed(&mut self, changed: ChangedRows) {
+        match changed {
+            ChangedRows::Listed(rows) => rows.iter().for_each(|row| self.remove(row)),
+            ChangedRows::All => *self = Self::default(),
+        }
+    }
+
+    fn remove(&mut self, row: &[u8]) {
+        *self.bytes.get_mut() -= self.by_key.get_mut().remove(row).map_or(0, |value| size(row, &value));
     }
 }
 

@@ -5,11 +5,11 @@
 //!   wait for the flush of the next batch, and a vote does not wait for a later apply.
 //! - Results go to `on_events`, in order. The first error goes to `on_failure`, which ends the process. A failed flush
 //!   is never retried.
-//! - Full scans, the event feed and queries over all channels (`walks.rs`) read snapshots on other threads. So they do
-//!   not delay votes.
+//! - Queries (`queries.rs`), full scans and the event feed read snapshots on other threads. So they do not delay votes,
+//!   and do not wait for a flush.
 //! - When the last handle is dropped, the thread flushes, ends, and releases the data directory.
 
-use super::walks::Walks;
+use super::queries::{Queries, QueryThread, TeamClock};
 use super::{Budgets, guard, indexer};
 use crate::engine::{Engine, FaultPlan, Freezer, Frozen, StoredBytes, threads};
 use crate::files::FileFolder;
@@ -54,9 +54,6 @@ impl FailureReporter {
 
 /// The most requests in one group, so that the first of them do not wait too long for their answers.
 const GROUP_REQUESTS_MAX: usize = 256;
-
-/// The most page queries in one group, because their answers stay in memory until the group is done.
-const GROUP_PAGES_MAX: usize = 32;
 
 #[allow(clippy::large_enum_variant, reason = "the large one is the usual one")]
 enum Order {
@@ -108,6 +105,7 @@ impl Freezes {
 #[derive(Clone)]
 pub struct StorageHandle {
     calls: Sender<Order>,
+    queries: Queries,
     thread: Arc<Mutex<Option<JoinHandle<()>>>>,
     metrics: Arc<StorageMetrics>,
     applied: watch::Receiver<Index>,
@@ -122,8 +120,15 @@ pub struct StorageHandle {
 }
 
 impl StorageHandle {
-    /// Queues a request. Requests are served in order. Does nothing after the storage has ended.
+    /// Queues a request. Requests are served in order, but a query may overtake those that leave the store as it is. Does
+    /// nothing after the storage has ended.
     pub fn ask(&self, request: StorageRequest) {
+        if let StorageRequest::Query { request, query } = request {
+            return self.queries.ask(request, query);
+        }
+        if request.changes_store() {
+            self.queries.expect_change();
+        }
         // If the thread has ended, it was stopped on purpose or has reported its failure.
         let _ = self.calls.send(Order::Serve(request));
     }
@@ -245,10 +250,12 @@ impl StorageHandle {
         let _ = self.calls.send(Order::Inspection(inspect)); // If the thread has ended, the reply channel closes.
     }
 
-    /// The thread reads this clock before each later group with a validation or a query.
-    pub(crate) fn follow_clock(&self, clock: impl Fn() -> Timestamp + Send + 'static) {
+    /// Later validations and queries refuse the rights that have ended by this clock.
+    pub(crate) fn follow_clock(&self, clock: impl Fn() -> Timestamp + Send + Sync + 'static) {
+        let clock: TeamClock = Arc::new(clock);
+        self.queries.follow_clock(clock.clone());
         self.inspect(Box::new(move |thread| {
-            thread.team_clock = Some(Box::new(clock));
+            thread.team_clock = Some(clock);
             Ok(())
         }));
     }
@@ -355,7 +362,8 @@ pub(crate) fn start_opened_by(
     let kept = freezer.clone();
     let on_events = Arc::new(on_events);
     let index = Arc::<Published>::default();
-    let walks = Walks::start(&on_events, &failure, index.clone(), &storage.kv_mut().stamps)?;
+    let query_thread = QueryThread::start(storage.kv_mut(), &on_events, &failure, index.clone())?;
+    let queries = query_thread.queries.clone();
     let owner = recovered.identity.incarnation.to_string();
     let updater = IndexUpdater::new(directory, owner, budgets.search_memory_bytes, index.clone());
     let (report_lag, index_lags) = watch::channel(false);
@@ -364,7 +372,7 @@ pub(crate) fn start_opened_by(
     let freezes = Freezes::default();
     let memo = Arc::new(Memo::new(storage.kv_mut().stamps.clone(), memory::shares().memo_bytes).into());
     let mut state = StorageThread {
-        walks,
+        query_thread,
         indexer,
         guard: None,
         team_clock: None,
@@ -384,17 +392,20 @@ pub(crate) fn start_opened_by(
         *lock(&kept) = None;
     })?;
     let thread = Arc::new(Mutex::new(Some(thread)));
-    Ok((StorageHandle { calls, thread, metrics, applied, backlog, files, index, index_lags, memo, freezer }, recovered))
+    Ok((
+        StorageHandle { calls, queries, thread, metrics, applied, backlog, files, index, index_lags, memo, freezer },
+        recovered,
+    ))
 }
 
 /// The state of the storage thread.
 struct StorageThread {
     // Fields are dropped in order, and the snapshots of other threads must go before the directory is released.
-    walks: Walks,
+    query_thread: QueryThread,
     indexer: Option<threads::Background<indexer::Erase>>,
     guard: Option<threads::Background<()>>,
     storage: Storage<Engine>,
-    team_clock: Option<Box<dyn Fn() -> Timestamp + Send>>,
+    team_clock: Option<TeamClock>,
     freezes: Freezes,
     metrics: Arc<StorageMetrics>,
     on_events: Arc<OnEvents>,
@@ -408,16 +419,12 @@ impl StorageThread {
         loop {
             let (mut requests, inspections, is_last) = next_group(waiting);
             assert!(requests.len() + inspections.len() <= GROUP_REQUESTS_MAX, "a group is within its size limit");
-            let checks_rights =
-                |request: &_| matches!(request, StorageRequest::Validate { .. } | StorageRequest::Query { .. });
             if let Some(clock) = &self.team_clock
-                && requests.iter().any(checks_rights)
+                && requests.iter().any(|request| matches!(request, StorageRequest::Validate { .. }))
             {
                 self.storage.set_team_time(clock());
             }
 
-            let is_long = |request: &mut _| matches!(request, StorageRequest::Query { query, .. } if query.is_long());
-            let walked: Vec<_> = requests.extract_if(.., is_long).collect();
             let behind = requests.iter().rposition(StorageRequest::needs_flush).map_or(0, |last| last + 1);
             let rest = requests.split_off(behind);
             let first = requests.iter().position(StorageRequest::needs_flush).unwrap_or_default();
@@ -425,11 +432,6 @@ impl StorageThread {
             assert!(flushed.last().is_none_or(StorageRequest::needs_flush), "a flush waits for no later request");
             for requests in [requests, flushed, rest].into_iter().filter(|requests| !requests.is_empty()) {
                 self.serve(requests)?;
-            }
-            if self.storage.is_whole() {
-                self.walks.answer(walked, &mut self.storage);
-            } else if !walked.is_empty() {
-                (self.on_events)(self.storage.perform(walked)?); // Cheap, because there is no store to read.
             }
             inspections.into_iter().try_for_each(|inspect| inspect(self))?;
             if is_last {
@@ -440,7 +442,9 @@ impl StorageThread {
 
     fn serve(&mut self, requests: Vec<StorageRequest>) -> Result<(), TableError> {
         let count = requests.len();
+        let changes = requests.iter().filter(|request| request.changes_store()).count();
         let mut events = self.storage.perform_watched(requests, &mut |engine, at| self.freezes.reached(engine, at))?;
+        self.query_thread.report_served(changes as u64);
         let report = |took: &Duration| {
             let ms = u64::try_from(took.as_millis()).unwrap_or(u64::MAX);
             events.extend((*took > self.flush_limit).then_some(StorageEvent::Flushed { ms }));
@@ -465,18 +469,14 @@ impl StorageThread {
 fn next_group(waiting: &Receiver<Order>) -> (Vec<StorageRequest>, Vec<Inspection>, bool) {
     let mut requests = Vec::new();
     let mut inspections = Vec::new();
-    let mut pages = 0;
     let first = waiting.recv().unwrap_or(Order::Stop); // All handles were dropped.
     for call in std::iter::once(first).chain(waiting.try_iter()) {
         match call {
-            Order::Serve(request) => {
-                pages += usize::from(matches!(&request, StorageRequest::Query { query, .. } if query.is_page()));
-                requests.push(request);
-            }
+            Order::Serve(request) => requests.push(request),
             Order::Inspection(inspect) => inspections.push(inspect),
             Order::Stop => return (requests, inspections, true),
         }
-        if requests.len() + inspections.len() >= GROUP_REQUESTS_MAX || pages >= GROUP_PAGES_MAX {
+        if requests.len() + inspections.len() >= GROUP_REQUESTS_MAX {
             break;
         }
     }

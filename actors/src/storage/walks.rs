@@ -1,34 +1,32 @@
 //! Answers long queries on two threads: one for searches, one for the others. Callers take turns, so that none can hold
 //! the others up.
 //!
-//! With thousands of channels, these queries would delay votes on the storage thread. Each query reads a snapshot that
-//! was taken at its turn in the storage's queue.
+//! With thousands of channels, these queries would delay all other reads (`queries.rs`). Each query brings its snapshot.
 
 use super::OnEvents;
 use super::thread::FailureReporter;
+use crate::engine::Frozen;
 use crate::engine::threads::Background;
-use crate::engine::{Engine, Frozen};
 use lockstep_chat::table::memo::{Memo, Stamps};
 use lockstep_chat::types::index::SearchIndex;
 use lockstep_chat::{Cost, Query, UserName};
-use lockstep_index::Published;
 use lockstep_protocol::ids::{Index, RequestId, Timestamp};
+use lockstep_protocol::storage::StorageEvent;
 use lockstep_protocol::storage::kv::{Assisted, TableError};
-use lockstep_protocol::storage::{Storage, StorageEvent, StorageRequest};
 use lockstep_protocol::store;
 use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::Receiver;
 
-struct Walk {
-    request: RequestId,
-    query: Query,
-    frozen: Frozen,
-    team_time: Option<Timestamp>,
-    search: Option<Arc<dyn SearchIndex>>,
+pub struct Walk {
+    pub request: RequestId,
+    pub query: Query,
+    pub frozen: Frozen,
+    pub team_time: Option<Timestamp>,
+    pub search: Option<Arc<dyn SearchIndex>>,
     /// The last entry in the snapshot.
-    index: Index,
+    pub index: Index,
 }
 
 /// One queue for each caller, in the order of their turns. Callers without a name share a queue.
@@ -138,7 +136,6 @@ impl<T> Queue<T> {
 pub struct Walks {
     scans: Background<Walk>,
     searches: Background<Walk>,
-    search_index: Arc<Published>,
     is_stopped: Arc<AtomicBool>,
 }
 
@@ -146,7 +143,6 @@ impl Walks {
     pub fn start(
         on_events: &Arc<OnEvents>,
         failure: &FailureReporter,
-        search_index: Arc<Published>,
         stamps: &Arc<Stamps>,
     ) -> Result<Self, TableError> {
         let is_stopped = Arc::new(AtomicBool::new(false));
@@ -154,7 +150,7 @@ impl Walks {
             let memo = Memo::new(stamps.clone(), crate::memory::shares().memo_bytes);
             Self::thread(name, memo, on_events.clone(), failure.clone(), is_stopped.clone())
         };
-        Ok(Self { scans: start("scans")?, searches: start("searches")?, search_index, is_stopped })
+        Ok(Self { scans: start("scans")?, searches: start("searches")?, is_stopped })
     }
 
     fn thread(
@@ -184,24 +180,9 @@ impl Walks {
         })
     }
 
-    /// Queues the queries, each with a snapshot of the current store.
-    pub fn answer(&self, requests: Vec<StorageRequest>, storage: &mut Storage<Engine>) {
-        assert!(storage.is_whole(), "queries read only a complete store");
-        for request in requests {
-            let StorageRequest::Query { request, query } = request else { continue };
-            let (index, _) = storage.applied();
-            let thread = if query.cost() == Cost::Search { &self.searches } else { &self.scans };
-            let search =
-                matches!(query.split().1, Query::FindMessages(_)).then(|| self.search_index.for_search()).flatten();
-            thread.send(Walk {
-                request,
-                query,
-                frozen: storage.kv_mut().freeze(),
-                team_time: storage.team_time(),
-                search,
-                index,
-            });
-        }
+    pub fn answer(&self, walk: Walk) {
+        let thread = if walk.query.cost() == Cost::Search { &self.searches } else { &self.scans };
+        thread.send(walk);
     }
 }
 

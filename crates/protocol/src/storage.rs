@@ -141,6 +141,27 @@ pub enum StorageRequest {
 }
 
 impl StorageRequest {
+    /// Whether a later query must see the effect of this request.
+    pub fn changes_store(&self) -> bool {
+        match self {
+            Self::Apply { .. }
+            | Self::InstallBegin
+            | Self::InstallChunk { .. }
+            | Self::InstallEnd { .. }
+            | Self::WriteCommitted { .. } => true,
+            Self::WritePaxosState { .. }
+            | Self::WriteLog { .. }
+            | Self::DropTail
+            | Self::Salvage
+            | Self::Validate { .. }
+            | Self::Query { .. }
+            | Self::Pin { .. }
+            | Self::ReadChunk { .. }
+            | Self::Unpin { .. }
+            | Self::ReadLog { .. } => false,
+        }
+    }
+
     /// Whether this request must be durable before any later request is answered.
     pub fn needs_flush(&self) -> bool {
         match self {

@@ -13,6 +13,7 @@ use lockstep_protocol::storage::kv::TableError;
 use lockstep_protocol::storage::kv::{Direction, KeyRange, Kv, ReadKv, Table, WriteBatch};
 use lockstep_protocol::storage::{Recovered, Storage, StorageEvent, StorageRequest, Writer};
 use std::fs;
+use std::io::Write;
 use std::ops::ControlFlow;
 use std::os::unix::fs::FileExt;
 use std::path::Path;
@@ -324,6 +325,52 @@ fn s2_a_query_into_every_channel_sees_what_was_applied_before_it() {
     assert_eq!(messages.iter().map(|message| message.id).collect::<Vec<_>>(), [Timestamp(2_000_000)]);
     handle.stop();
     open(directory.path());
+}
+
+fn newest_messages(request: u64) -> StorageRequest {
+    let page = Page { limit: 1, before: None, after: None, ascending: false };
+    let query = ReadHistory { channel: ChannelName::new("general").expect("a name"), page }.into();
+    StorageRequest::Query { request: RequestId(request), query }
+}
+
+#[test]
+fn s2_each_query_sees_the_entry_that_was_applied_just_before_it() {
+    let directory = TempDir::new().expect("a directory");
+    let (handle, heard, _failed) = started(directory.path(), FaultPlan::default());
+    for entry in &history(100) {
+        [write_log(entry), apply(entry), newest_messages(entry.index.0)].into_iter().for_each(|ask| handle.ask(ask));
+    }
+
+    let answers = std::iter::from_fn(|| heard.recv_timeout(TIMEOUT).ok()).filter_map(|event| match event {
+        StorageEvent::Queried { request, found, index } => Some((request.0, found.is_ok(), index.0)),
+        _ => None,
+    });
+    let fresh = answers.take(100).filter(|(applied_before, is_found, index)| *is_found && index >= applied_before);
+    assert_eq!(fresh.count(), 100);
+    handle.stop();
+}
+
+/// The flush reads the file of its fault, which is a pipe here. So it lasts until the test closes that pipe.
+#[test]
+fn section_6_a_query_does_not_wait_for_a_flush() {
+    let directory = TempDir::new().expect("a directory");
+    let pipe = directory.path().join("fail-flush");
+    let (handle, heard, _failed) = started(directory.path(), FaultPlan { fail_flush_file: Some(pipe.clone()) });
+    let entries = history(2);
+    handle.ask(write_log(&entries[0]));
+    assert!(heard.recv_timeout(TIMEOUT).is_ok());
+
+    nix::unistd::mkfifo(&pipe, nix::sys::stat::Mode::S_IRWXU).expect("a pipe");
+    [apply(&entries[0]), write_log(&entries[1])].into_iter().for_each(|request| handle.ask(request));
+    let mut flushing = fs::File::options().write(true).open(&pipe).expect("opens when the flush has begun");
+    handle.ask(newest_messages(7));
+    let events = [(); 2].map(|()| heard.recv_timeout(TIMEOUT));
+
+    fs::remove_file(&pipe).expect("removes");
+    flushing.write_all(b"0").expect("writes");
+    drop(flushing);
+    handle.stop();
+    assert!(matches!(events, [_, Ok(StorageEvent::Queried { found: Ok(_), index: Index(1), .. })]), "{events:?}");
 }
 
 #[test]

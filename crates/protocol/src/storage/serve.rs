@@ -149,10 +149,6 @@ impl<K: Kv> Storage<K> {
         self.team_time = Some(now);
     }
 
-    pub fn team_time(&self) -> Option<Timestamp> {
-        self.team_time
-    }
-
     fn timed(&self) -> Assisted<'_> {
         Assisted { store: &self.kv, team_time: self.team_time, memo: self.kv.memo(), index: self.kv.search_index() }
     }
