@@ -76,6 +76,29 @@ fn edits_through_either_api_reach_slacks_clients() {
 }
 
 #[test]
+fn the_history_passes_deleted_messages_with_a_few_reads() {
+    let cluster = Cluster::ready(SMALL_WITH_EDITS);
+    let post = |text: &str| call(&cluster, ANN, "chat.postMessage", json!({ "channel": "plans", "text": text }));
+    assert_eq!(cluster.post("plans", "first").status, 201);
+    post("second");
+    // More than the reads of one request, so a read for each of them would not reach "second".
+    for _ in 0..30 {
+        call(&cluster, ANN, "chat.delete", json!({ "channel": "plans", "ts": post("noise")["ts"] }));
+    }
+
+    let page = |cursor| {
+        call(&cluster, ANN, "conversations.history", json!({ "channel": "plans", "limit": 1, "cursor": cursor }))
+    };
+    let newest = page(json!(""));
+    let next = page(newest["response_metadata"]["next_cursor"].clone());
+    let texts = |page: &Value| {
+        Vec::from_iter(page["messages"].as_array().expect("a list").iter().map(|one| one["text"].clone()))
+    };
+    assert_eq!([texts(&newest), texts(&next)], [[json!("second")], [json!("first")]]);
+    assert_eq!(next["has_more"], false);
+}
+
+#[test]
 fn webhooks_take_long_alerts_and_have_keys_of_their_own() {
     let cluster = Cluster::ready(SMALL_WITH_EDITS);
     let long = "x".repeat(35_000);

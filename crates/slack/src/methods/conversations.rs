@@ -7,9 +7,9 @@ use super::request::SlackRequest;
 use super::table::Answer;
 use lockstep_chat::{
     AddMember, CHANNEL_BYTES_MAX, ChangeChannel, Channel, ChannelAttribute, ChannelAttributes, ChannelChange,
-    ChannelName, CreateChannel, DIRECT_MEMBERS_MAX, DescribedChannel, JoinedFilter, Label, ListedConversation, Opening,
-    PAGE_MAX, Purpose, ReadChannel, ReadChannels, ReadJoinedPage, ReadMembers, SetChannelAttribute, Topic, UserName,
-    slack,
+    ChannelName, CreateChannel, DIRECT_MEMBERS_MAX, DescribedChannel, FindChannels, JoinedFilter, LOOKUP_NAMES_MAX,
+    Label, ListedConversation, Opening, PAGE_MAX, Purpose, ReadChannel, ReadChannels, ReadJoinedPage, ReadMembers,
+    SetChannelAttribute, Topic, UserName, Window, slack,
 };
 use lockstep_gateway::actions::conversations::open_operation;
 use lockstep_parse::names;
@@ -197,17 +197,18 @@ impl SlackRequest<'_> {
     }
 
     /// Lists the caller's private conversations, and then the public channels. A cursor is the last id of the previous
-    /// page. `only` has the ids that may be listed.
-    pub async fn channels(&self, only: Option<BTreeSet<String>>) -> Answer {
+    /// page. `only` has the keys that may be listed.
+    pub async fn channels(&self, only: Option<BTreeSet<ChannelName>>) -> Answer {
         let types = self.parameters.text("types").unwrap_or(TYPES[0].0);
         let types: Vec<_> = types.split(',').map(str::trim).collect();
         if !types.iter().all(|wanted| TYPES.iter().any(|(name, _)| name == wanted)) {
             return Err(SlackError::because("invalid_types", "types: public_channel, private_channel, mpim and im"));
         }
         let leaves_archived_out = self.parameters.is_true("exclude_archived");
+        let ids = only.as_ref().map(|keys| BTreeSet::from_iter(keys.iter().map(slack::channel_id)));
         let is_wanted = |json: &Value| {
             let is_of_type = TYPES.iter().any(|(name, field)| types.contains(name) && json[field] == true);
-            let is_listed = only.as_ref().is_none_or(|only| only.contains(json["id"].as_str().unwrap_or_default()));
+            let is_listed = ids.as_ref().is_none_or(|ids| ids.contains(json["id"].as_str().unwrap_or_default()));
             is_of_type && is_listed && !(leaves_archived_out && json["is_archived"] == true)
         };
         let cursor = self.parameters.text("cursor");
@@ -231,7 +232,10 @@ impl SlackRequest<'_> {
         while all.len() <= limit
             && let Some(after) = next.take()
         {
-            let (channels, last) = self.public_channels(after, size).await?;
+            let (channels, last) = match &only {
+                Some(keys) => self.named_channels(keys, after, size).await?,
+                None => self.public_channels(after, size).await?,
+            };
             all.extend(channels.into_iter().filter(&is_wanted));
             next = last.map(Some);
         }
@@ -253,6 +257,24 @@ impl SlackRequest<'_> {
             self.renderer().channel(&one.channel, &one.details, attributes, &one.members)
         };
         Ok((all.iter().map(json).collect(), last))
+    }
+
+    /// Like `public_channels`, for those among `keys` that the caller sees.
+    async fn named_channels(
+        &self,
+        keys: &BTreeSet<ChannelName>,
+        after: Option<ChannelName>,
+        limit: u32,
+    ) -> Result<(Vec<Value>, Option<ChannelName>), SlackError> {
+        let mut rest = keys.iter().filter(|key| !key.is_private() && Some(*key) > after.as_ref()).cloned();
+        let names = Vec::from_iter(rest.by_ref().take(LOOKUP_NAMES_MAX.min(limit as usize)));
+        let last = rest.next().and(names.last().cloned());
+
+        let window = Window { skip: 0, limit };
+        let read = FindChannels { words: None, names: Some(names), is_archived: None, user: self.me.clone(), window };
+        let mut found = self.read(read).await?.found;
+        found.sort_unstable_by(|one, other| one.described.channel.name.cmp(&other.described.channel.name));
+        Ok((found.iter().map(|one| self.renderer().described(&one.described, &[])).collect(), last))
     }
 
     /// A page of public channels, and the last one if there are more.

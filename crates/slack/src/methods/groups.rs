@@ -5,11 +5,13 @@ use super::conversations::users_of;
 use super::refused::SlackError;
 use super::request::{self, SlackRequest};
 use super::table::Answer;
+use futures_util::future::try_join_all;
 use lockstep_chat::slack::{self, TEAM};
 use lockstep_chat::{
     AddGroup, Group, GroupChange, GroupOrigin, Label, NewGroup, PeopleRefusal, ReadGroups, Source, UserName,
 };
 use lockstep_gateway::error::ApiError;
+use lockstep_gateway::limits::table::PAGES_MAX;
 use lockstep_gateway::provisioning::new_group;
 use lockstep_gateway::service::groups::GroupEditor;
 use lockstep_parse::names;
@@ -56,15 +58,24 @@ impl SlackRequest<'_> {
         };
         let mut claim = self.budget.claim(0);
         let mut groups = Vec::new();
-        for found in all {
-            let mut json = group_json(&found.group);
-            if self.parameters.is_true("include_users") {
-                claim.try_set(claim.bytes() + found.group.member_count as usize * 2 * size_of::<Value>())?;
-                json["users"] = ids(&self.editor(&found.group.key).members().await?);
+        // Reads that run together share their round trip.
+        for some in all.chunks(PAGES_MAX) {
+            let members: usize = some.iter().map(|found| found.group.member_count as usize).sum();
+            let with_users = self.parameters.is_true("include_users");
+            if with_users {
+                claim.try_set(claim.bytes() + members * 2 * size_of::<Value>())?;
             }
-            groups.push(json);
+            groups.extend(try_join_all(some.iter().map(|found| self.listed_group(&found.group, with_users))).await?);
         }
         Ok(json!({ "usergroups": groups }))
+    }
+
+    async fn listed_group(&self, group: &Group, with_users: bool) -> Answer {
+        let mut json = group_json(group);
+        if with_users {
+            json["users"] = ids(&self.editor(&group.key).members().await?);
+        }
+        Ok(json)
     }
 
     pub async fn group_members(&self) -> Answer {

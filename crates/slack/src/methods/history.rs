@@ -41,6 +41,10 @@ pub fn paged(mut json: Value, next: Option<String>) -> Value {
 /// A page ends early once its messages take this much of the gateway's memory.
 pub const PAGE_BYTES_MAX: usize = 16 << 20;
 
+/// After about 10,000 deleted messages in a row, a page ends early, with a cursor. It can then be empty.
+const READS_MAX: u32 = 14;
+const READ_GROWTH: u32 = 8;
+
 pub fn rendered_bytes(note: &Note) -> usize {
     note.bytes() + if let Note::Extras(extras) = note { json_guard::tree_bytes(extras.as_str()) } else { 0 }
 }
@@ -77,7 +81,7 @@ impl SlackRequest<'_> {
     }
 
     /// Reads on until the page is full. Deleted messages without replies are left out, and a scan may stop early. So
-    /// one read may not be enough. Returns the cursor of the next page, too.
+    /// one read may not be enough, and each further one is larger. Returns the cursor of the next page, too.
     async fn messages<R: TypedRead<Answer = MessagePage>>(
         &self,
         mut page: Page,
@@ -87,6 +91,7 @@ impl SlackRequest<'_> {
         let limit = page.limit as usize;
         let mut bytes = 0;
         let mut claim = self.budget.claim(0);
+        let mut reads = 0;
         loop {
             let found = self.read(query(page)).await?;
             claim.try_set(bytes + found.messages.bytes())?;
@@ -98,15 +103,18 @@ impl SlackRequest<'_> {
                 shown.extend(json);
                 bytes += one.text.len() + notes.iter().map(rendered_bytes).sum::<usize>();
                 claim.try_set(bytes)?;
-                if bytes >= PAGE_BYTES_MAX && (found.has_more || found.messages.last() != Some(one.id)) {
+                let is_full = shown.len() >= limit || bytes >= PAGE_BYTES_MAX;
+                if is_full && (found.has_more || found.messages.last() != Some(one.id)) {
                     return Ok((shown, Some(one.id.to_string())));
                 }
             }
+
             let Some(last) = found.next() else { return Ok((shown, None)) };
-            if shown.len() >= limit {
+            reads += 1;
+            if reads == READS_MAX {
                 return Ok((shown, Some(last.to_string())));
             }
-            page = Page { limit: u32::try_from(limit - shown.len()).unwrap_or(1), ..page.beyond(last) };
+            page = Page { limit: (page.limit * READ_GROWTH).min(PAGE_MAX), ..page.beyond(last) };
         }
     }
 

@@ -9,8 +9,8 @@ use super::refused::SlackError;
 use super::request::SlackRequest;
 use super::table::Answer;
 use lockstep_chat::{
-    AddMember, By, ChannelName, DescribedChannel, FindUsers, FoundUser, LOOKUP_NAMES_MAX, PAGE_MAX, ReadAccess,
-    ReadAccounts, ReadMembers, ReadMemberships, RemoveMember, UserFilter, UserName, Window, slack,
+    AddMember, By, ChannelName, DescribedChannel, FindChannels, FindUsers, FoundUser, LOOKUP_NAMES_MAX, PAGE_MAX,
+    ReadAccess, ReadAccounts, ReadMembers, ReadMemberships, RemoveMember, UserFilter, UserName, Window, slack,
 };
 use serde_json::json;
 
@@ -132,7 +132,7 @@ impl SlackRequest<'_> {
             true => unknown(),
             false => failure.into(),
         })?;
-        self.channels(Some(joined.iter().map(slack::channel_id).collect())).await
+        self.channels(Some(joined.into_iter().collect())).await
     }
 
     /// Members, and the cursor of the next page.
@@ -165,6 +165,12 @@ impl SlackRequest<'_> {
     }
 
     pub async fn count_members(&self, channel: &ChannelName) -> Result<usize, SlackError> {
+        if channel.is_private() || self.is_bot().await? {
+            let (names, window) = (Some(vec![channel.clone()]), Window { skip: 0, limit: 1 });
+            let read = FindChannels { words: None, names, is_archived: None, user: self.me.clone(), window };
+            return Ok(self.read(read).await?.found.pop().map_or(0, |found| found.member_count));
+        }
+
         let mut count = 0;
         let mut after = None;
         loop {
