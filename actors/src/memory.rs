@@ -21,6 +21,8 @@ pub struct Shares {
     /// For each thread that has a memo.
     pub memo_bytes: usize,
     pub search_bytes: u64,
+    /// The JSON of the pages that a gateway keeps.
+    pub kept_pages_bytes: u64,
     /// Whether memory is too scarce to be spent on speed.
     pub is_small: bool,
 }
@@ -31,6 +33,7 @@ impl Shares {
             cache_bytes: (total_bytes / 32).clamp(8 * MIB, 48 * MIB),
             memo_bytes: (total_bytes / 20).clamp(8 * MIB, memo::BYTES_MAX as u64) as usize,
             search_bytes: (total_bytes / 16).clamp(16 * MIB, 1_024 * MIB),
+            kept_pages_bytes: (total_bytes / 64).clamp(2 * MIB, 128 * MIB),
             is_small: total_bytes <= SMALL_BYTES_MAX,
         }
     }

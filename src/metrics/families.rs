@@ -179,7 +179,7 @@ families! {
         ];
     }
 
-    "Gateways", "If several clients request the same page at once, `lockstep_answers_total` and the four metrics with \"call\" in their names count one read. They also count the requests of the gateway's own jobs." {
+    "Gateways", "If several clients without a token request the same page at once, `lockstep_answers_total` and the four metrics with \"call\" in their names count one read. They also count the requests of the gateway's own jobs." {
         JOB_RUNS = COUNTER("lockstep_job_runs_total", "The runs of a job that this gateway has begun. A job that follows the events runs once for each lease") by [
             label("name", "the job, as in `lockstep status --jobs`", &[]),
         ];

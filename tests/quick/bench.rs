@@ -87,6 +87,10 @@ impl Liar {
     }
 
     fn read(&self, query: Query) -> Answer {
+        if let Query::PageUnlessKnown(read) = query {
+            return self.read((*read.query).into());
+        }
+
         let messages = &self.held.lock().unwrap_or_else(PoisonError::into_inner).messages;
         let found = match query {
             Query::History(ReadHistory { channel, page }) => history(messages, &channel, page, self.lie == Lie::Stale),

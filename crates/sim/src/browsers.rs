@@ -2,6 +2,7 @@
 //!
 //! Each user has one browser that asks after each entry, and one that misses some entries.
 
+use crate::kept_pages::KeptPages;
 use lockstep_chat::table::kv::{Assisted, WriteBatch};
 use lockstep_chat::table::memo::{self, Memo};
 use lockstep_chat::table::stamps::Stamps;
@@ -18,7 +19,7 @@ use std::sync::Arc;
 const PERIODS: [u64; 2] = [1, 7];
 
 /// The operator's proof also reads for a user who has no account, or a disabled one.
-fn read<R: TypedRead>(kv: &dyn ReadKv, user: &UserName, read: R) -> R::Answer {
+pub(crate) fn read<R: TypedRead>(kv: &dyn ReadKv, user: &UserName, read: R) -> R::Answer {
     let query = read.into().by(Caller { user: user.clone(), proof: Proof::Operator });
     lockstep_chat::query(kv, &query).ok().and_then(R::decode).expect("an answer")
 }
@@ -101,6 +102,7 @@ pub(crate) struct Browsers {
     highest_revision: Option<Timestamp>,
     /// The answers that had a conversation, and left out another.
     pub(crate) differences: usize,
+    pub(crate) kept_pages: KeptPages,
 }
 
 impl Browsers {
@@ -108,7 +110,7 @@ impl Browsers {
         let stamps = Arc::new(Stamps::new(u128::from(seed).to_le_bytes(), 1 << 14));
         let by_user = users.iter().map(|user| (user.clone(), Default::default())).collect();
         let memo = Memo::new(stamps.clone(), memo::BYTES_MAX);
-        Self { seed, memo, stamps, by_user, highest_revision: None, differences: 0 }
+        Self { seed, memo, stamps, by_user, highest_revision: None, differences: 0, kept_pages: KeptPages::default() }
     }
 
     pub(crate) fn before_write(&self, kv: &dyn ReadKv, batch: &WriteBatch) {
@@ -134,6 +136,7 @@ impl Browsers {
                     browsers[0].shown.conversations.get(key).is_some_and(|old| position(old) != position(own));
                 assert!(!has_moved || own.read_revision > highest_before, "{place}: {key} has an old revision");
                 self.highest_revision = self.highest_revision.max(own.read_revision);
+                self.kept_pages.check((plain, &assisted), user, KeptPages::query(now, key.clone(), user), &place);
             }
 
             for (browser, period) in browsers.iter_mut().zip(PERIODS) {

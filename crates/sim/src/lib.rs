@@ -34,6 +34,8 @@ mod event_checker;
 mod fault_plan;
 mod faults;
 mod followers;
+#[cfg(test)]
+mod kept_pages;
 mod liveness;
 mod mirror;
 mod network;

@@ -28,6 +28,7 @@ mod inbox;
 mod init;
 mod jobs;
 mod joined;
+mod kept_pages;
 mod later;
 mod lost_devices;
 mod metrics;

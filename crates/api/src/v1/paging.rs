@@ -7,7 +7,7 @@
 use super::inbox::OwnList;
 use data_encoding::HEXLOWER_PERMISSIVE as HEX;
 use lockstep_chat::{
-    ChannelName, DraftPlace, During, FindMessages, Invalid, MessagePage, Page, Period, TypedRead, UserName,
+    ChannelName, DraftPlace, During, FindMessages, Invalid, MessagePage, Page, PageQuery, Period, TypedRead, UserName,
 };
 use lockstep_gateway::endpoint::parameters::Value;
 use lockstep_gateway::endpoint::reply::ANSWER_BYTES;
@@ -215,10 +215,10 @@ impl Paging {
     {
         let (page, period) = self.bounds(&list)?;
         let reply = |found: &MessagePage| reply(found, &list, page, period);
-        if period == Period::default() {
-            context.read_shared(read(page), reply).await
-        } else {
-            context.read_shared(During { period, read: read(page) }, reply).await
+        let read = During { period, read: read(page) };
+        match PageQuery::of(read.clone().into()) {
+            Some(query) => context.read_kept(query, reply).await,
+            None => context.read_shared(read, reply).await,
         }
     }
 }

@@ -50,6 +50,12 @@ struct Stamper<'s> {
 
 impl Stamper<'_> {
     fn key(&self, key: &[u8]) {
+        if let [b'm', _, _, _, _, _, _, _, _, names @ ..]
+        | [b'B' | b'E' | b'H' | b'R' | b'T' | b'W' | b'h' | b'o' | b's' | b'u' | b'w', names @ ..] = key
+        {
+            self.set(Part::Pages, names);
+        }
+
         match key {
             [b'm', _, _, _, _, _, _, _, _, names @ ..]
             | [b'A' | b'H' | b'Q' | b'o', names @ ..]

@@ -4,6 +4,7 @@ use crate::types::model::Message;
 use crate::types::notes::{Note, Notes};
 use crate::types::page::{MessageRef, Messages};
 use crate::types::time::Timestamp;
+use serde::Serialize;
 
 /// A message with its metadata.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -13,7 +14,7 @@ pub struct NotedMessage {
 }
 
 /// One page of messages, in the requested order.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct MessagePage {
     pub messages: MessageList,
     pub notes: Notes,
@@ -39,7 +40,7 @@ impl MessagePage {
 }
 
 /// The messages of a page.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub enum MessageList {
     OfChannel(Messages),
     AcrossChannels(Vec<Message>),

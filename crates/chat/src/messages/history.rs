@@ -4,13 +4,13 @@
 
 use crate::messages::answers::{MessageList, MessagePage};
 use crate::request::read::Selection;
-use crate::table::kv::{Direction, Result, Table};
-use crate::table::overlay::{Overlay, decode};
-use crate::table::scan::{Capacity, stop_if};
+use crate::table::kv::Result;
+use crate::table::overlay::Overlay;
+use crate::table::scan::{self, Capacity, stop_if};
 use crate::table::{blocks, keys};
 use crate::threads::HiddenReplies;
 use crate::types::model::{Message, PAGE_BYTES_MAX, Page};
-use crate::types::names::{ChannelName, Text, UserName};
+use crate::types::names::{ChannelName, Text};
 use crate::types::page::{self, Messages};
 use crate::types::time::Timestamp;
 use crate::{messages, stars};
@@ -61,17 +61,21 @@ pub(crate) fn page(
         has_more |= fill_in_edits(store, channel, &mut shown, page.limit)?;
         ids.truncate(shown.len());
     }
-    let (starred, full_at) = stars_of(store, channel, &ids, keys::direction(page))?;
-    if let Some(id) = full_at {
-        shown.cut_at(id);
-        ids.truncate(shown.len());
-        has_more = true;
-    }
-    for (id, users) in starred {
-        shown.star(id, users);
-    }
-    let known = messages::notes_of_page(store.kv(), channel, ids)?;
-    messages::with_notes(store, MessagePage::new(MessageList::OfChannel(shown), has_more), known)
+    has_more |= add_stars(store, &mut shown, &ids)?;
+    with_notes_of(store, MessagePage::new(MessageList::OfChannel(shown), has_more), channel, &ids)
+}
+
+/// `ids` may go on beyond the end of the page.
+fn with_notes_of(
+    store: &Overlay<'_>,
+    page: MessagePage,
+    channel: &ChannelName,
+    ids: &[Timestamp],
+) -> Result<MessagePage> {
+    let ids = &ids[..page.messages.len()];
+    let notes = scan::of_messages(store.kv(), ids, |id| keys::notes(channel, id))?;
+    let known = ids.iter().zip(notes).filter_map(|(id, notes)| Some((*id, notes?))).collect();
+    messages::with_notes(store, page, Some(known))
 }
 
 /// Fills in the texts of edited messages. Returns whether the page became too long and was truncated.
@@ -90,70 +94,58 @@ fn fill_in_edits(store: &Overlay<'_>, channel: &ChannelName, shown: &mut Message
     Ok(space.has_more)
 }
 
-/// Message ids, each with the users who star it.
-type Starred = Vec<(Timestamp, Vec<UserName>)>;
-
-/// Reads the stars of a page with one scan, in page order. Also returns the first message whose stars exceed the byte
-/// limit. This is never the first message of the page.
-fn stars_of(
-    store: &Overlay<'_>,
-    channel: &ChannelName,
-    ids: &[Timestamp],
-    direction: Direction,
-) -> Result<(Starred, Option<Timestamp>)> {
-    let (mut found, mut starred, mut bytes) = (Vec::new(), Vec::new(), 0);
-    let (Some(first), Some(last)) = (ids.iter().min(), ids.iter().max()) else { return Ok((starred, None)) };
-    let range = keys::starred_between(channel, *first, *last);
-    store.kv().scan(Table::Store, &range, direction, &mut |key, value| {
-        let id = keys::id_of(key)?;
-        // The page may leave out replies. Its ids ascend or descend.
-        if ids.binary_search_by(|other| if ids[0] == *first { other.cmp(&id) } else { id.cmp(other) }).is_ok() {
-            found.push((id, decode(key, value)?));
-        }
-        Ok(ControlFlow::Continue(()))
-    })?;
-    for (id, bitmap) in found {
-        let (users, read) = stars::names(store, (channel, id), &bitmap)?;
+/// Returns whether the stars exceed the byte limit, so that the page was truncated. Its first message always stays.
+fn add_stars(store: &Overlay<'_>, shown: &mut Messages, ids: &[Timestamp]) -> Result<bool> {
+    let (channel, mut bytes) = (shown.channel().clone(), 0);
+    for (id, names) in ids.iter().zip(stars::names_of_each(store, &channel, ids)?) {
+        let (users, read) = names?;
         bytes += read;
-        if bytes > PAGE_BYTES_MAX && ids.first() != Some(&id) {
-            return Ok((starred, Some(id)));
+        if bytes > PAGE_BYTES_MAX && !users.is_empty() && ids.first() != Some(id) {
+            shown.cut_at(*id);
+            return Ok(true);
         }
-        starred.push((id, users));
+        shown.star(*id, users);
     }
-    Ok((starred, None))
+    Ok(false)
 }
 
 /// The page of the messages that a read has chosen, as far as they fit.
 pub(crate) fn selected(store: &Overlay<'_>, selection: Selection) -> Result<MessagePage> {
     let Selection { channel, messages: chosen, has_more, stopped_at } = selection;
-    let read = read_each(store, chosen.iter().map(|(id, channel)| blocks::read(store, channel, *id)))?;
-    let is_cut = read.len() < chosen.len();
-    let list = match channel {
-        Some(channel) => MessageList::OfChannel(Messages::of(channel, &read)),
-        None => MessageList::AcrossChannels(read),
+    let page = |list: MessageList| {
+        // A page that was cut continues after its last message.
+        let is_cut = list.len() < chosen.len();
+        MessagePage { stopped_at: if is_cut { None } else { stopped_at }, ..MessagePage::new(list, has_more || is_cut) }
     };
-    // A page that was cut continues after its last message.
-    let stopped_at = if is_cut { None } else { stopped_at };
-    let page = MessagePage { stopped_at, ..MessagePage::new(list, has_more || is_cut) };
-    // No scan of notes: a year of other messages can lie between two chosen ones.
-    messages::with_notes(store, page, None)
+
+    let Some(channel) = channel else {
+        let read = fitting(chosen.iter().map(|(id, channel)| with_stars(store, blocks::read(store, channel, *id)?)))?;
+        return messages::with_notes(store, page(MessageList::AcrossChannels(read)), None);
+    };
+
+    let ids = Vec::from_iter(chosen.iter().map(|(id, _)| *id).take(PAGE_BYTES_MAX / SINGLE_BYTES));
+    let both = blocks::read_each(store, &channel, &ids)?.into_iter().zip(stars::names_of_each(store, &channel, &ids)?);
+    let read = fitting(
+        both.map(|(message, names)| names.map(|(starred_by, bytes)| (Message { starred_by, ..message }, bytes))),
+    )?;
+    with_notes_of(store, page(MessageList::OfChannel(Messages::of(channel.clone(), &read))), &channel, &ids)
 }
 
 /// Like `selected`, for messages that a read has loaded without their stars.
 pub(crate) fn of_messages(store: &Overlay<'_>, chosen: Vec<Message>, has_more: bool) -> Result<MessagePage> {
     let count = chosen.len();
-    let read = read_each(store, chosen.into_iter().map(Ok))?;
+    let read = fitting(chosen.into_iter().map(|message| with_stars(store, message)))?;
     let has_more = has_more || read.len() < count;
     messages::with_notes(store, MessagePage::new(MessageList::AcrossChannels(read), has_more), None)
 }
 
-/// Adds the stars to messages, up to the byte limit of a page.
-fn read_each(store: &Overlay<'_>, mut wanted: impl Iterator<Item = Result<Message>>) -> Result<Vec<Message>> {
+/// Takes messages up to the byte limit of a page. Each comes with the bytes that were read for its stars.
+fn fitting(mut wanted: impl Iterator<Item = Result<(Message, usize)>>) -> Result<Vec<Message>> {
     let (mut messages, mut bytes) = (Vec::new(), 0);
     while bytes < PAGE_BYTES_MAX
         && let Some(message) = wanted.next()
     {
-        let (message, read) = with_stars(store, message?)?;
+        let (message, read) = message?;
         bytes += (message.text.as_str().len() + read).max(SINGLE_BYTES);
         messages.push(message);
     }

@@ -14,13 +14,12 @@ use crate::inbox::arrivals;
 use crate::messages::answers::{MessagePage, NotedMessage};
 use crate::reactions::{self, USERS_BYTES_MAX, USERS_SHOWN_MAX};
 use crate::table::blocks::{self, BlockRef};
-use crate::table::kv::{Direction, ReadKv, Result, Table};
-use crate::table::overlay::{Overlay, decode};
-use crate::table::scan::stop_if;
+use crate::table::kv::Result;
+use crate::table::overlay::Overlay;
 use crate::table::{keys, notes};
 use crate::threads::expired;
 use crate::types::model::{Message, MessageKey, PAGE_BYTES_MAX};
-use crate::types::names::{ChannelName, Extras, UserName};
+use crate::types::names::{Extras, UserName};
 use crate::types::notes::{Note, Notes};
 use crate::types::page::MessageRef;
 use crate::types::time::Timestamp;
@@ -96,27 +95,6 @@ pub(crate) fn with_notes(store: &Overlay<'_>, mut page: MessagePage, mut known: 
         (page.has_more, page.stopped_at) = (true, None);
     }
     Ok(page)
-}
-
-/// How many notes of hidden replies `notes_of_page` scans before it gives up.
-const SKIPPED_NOTES_MAX: u32 = 500;
-
-/// Reads the notes of adjacent messages with one scan. `None` if too many hidden replies lie between them.
-pub(crate) fn notes_of_page(kv: &dyn ReadKv, channel: &ChannelName, mut ids: Vec<Timestamp>) -> Result<Option<Notes>> {
-    ids.sort_unstable();
-    let (Some(oldest), Some(newest)) = (ids.first(), ids.last()) else { return Ok(Some(Notes::new())) };
-
-    let range = keys::notes_between(channel, *oldest, *newest);
-    let mut notes = Notes::new();
-    let mut others = 0;
-    kv.scan(Table::Store, &range, Direction::Forward, &mut |key, value| {
-        match keys::id_of(key).ok().filter(|id| ids.binary_search(id).is_ok()) {
-            Some(id) => drop(notes.insert(id, decode(key, value)?)),
-            None => others += 1,
-        }
-        Ok(stop_if(others > SKIPPED_NOTES_MAX))
-    })?;
-    Ok((others <= SKIPPED_NOTES_MAX).then_some(notes))
 }
 
 /// Removes the records that belong to a message. The caller removes the message from its block.

@@ -252,6 +252,8 @@ found! {
     Suspensions(Suspensions) as plain,
     ProviderUsers(Vec<ProviderUser>) as plain,
     Pauses(Vec<Pause>) as plain,
+    /// The caller has this page already.
+    Unchanged(),
 }
 
 impl Found {

@@ -5,6 +5,7 @@
 //!
 //! A read that is new in this release has `since` and its cluster version, so that no older node meets it.
 
+mod conditional;
 pub(crate) mod found;
 mod period;
 
@@ -74,6 +75,7 @@ pub use crate::threads::reads::*;
 pub use crate::timers::ReadTimers;
 pub use crate::unread::reads::*;
 pub use crate::vault::ReadVault;
+pub use conditional::{ConditionalPage, PageHash, PageQuery, ReadPageUnlessKnown};
 pub use found::{AttributeLists, Found};
 
 use crate::access::Authorizer;
@@ -349,6 +351,7 @@ reads! {
     Suspensions(ReadSuspensions) since 14 unsimulated,
     ProviderUsers(ReadProviderUsers) since 14 unsimulated,
     Pauses(ReadPauses) since 14 unsimulated,
+    PageUnlessKnown(ReadPageUnlessKnown) since 14 unsimulated,
 }
 
 impl Query {
@@ -364,6 +367,7 @@ impl Query {
             | Self::Members(ReadMembers { channel, .. })
             | Self::CallToJoin(ReadCallToJoin { channel })
             | Self::FindUsers(FindUsers { channel: Some(channel), .. }) => vec![channel],
+            Self::PageUnlessKnown(read) => vec![read.query.channel_mut()],
             Self::Search(ReadSearch { terms, .. }) | Self::FindMessages(FindMessages { terms, .. }) => {
                 let terms = terms.iter_mut();
                 terms.filter_map(|term| if let Term::In(channel) = term { Some(channel) } else { None }).collect()

@@ -10,6 +10,7 @@ use crate::table::family::Family;
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
+use crate::table::scan;
 use crate::table::user_list::{UserBitmap, UserList};
 use crate::types::model::MessageKey;
 use crate::types::names::{ChannelName, UserName};
@@ -41,9 +42,28 @@ pub(crate) fn names(
     if bitmap.is_empty() {
         return Ok((Vec::new(), 0));
     }
-    let users = user_list(message).users(store, bitmap)?;
-    let bytes = users.iter().map(|user| NAME_OVERHEAD_BYTES + user.as_str().len()).sum();
-    Ok((names_of(&users, bitmap), bytes))
+    Ok(names_with_bytes(&user_list(message).users(store, bitmap)?, bitmap))
+}
+
+fn names_with_bytes(users: &[UserName], bitmap: &UserBitmap) -> (Vec<UserName>, usize) {
+    (names_of(users, bitmap), users.iter().map(|user| NAME_OVERHEAD_BYTES + user.as_str().len()).sum())
+}
+
+/// Like `names`, for each of a channel's messages. Their ids ascend or descend. A long list is read only when it is taken.
+pub(crate) fn names_of_each(
+    store: &Overlay<'_>,
+    channel: &ChannelName,
+    ids: &[Timestamp],
+) -> Result<impl Iterator<Item = Result<(Vec<UserName>, usize)>>> {
+    let bitmaps = scan::of_messages::<UserBitmap>(store.kv(), ids, |id| keys::stars(channel, id))?;
+    let starred = Vec::from_iter(ids.iter().zip(&bitmaps).filter(|(_, bitmap)| bitmap.is_some()).map(|(id, _)| *id));
+    let mut first_parts = scan::of_messages(store.kv(), &starred, |id| user_list((channel, id)).key(0))?.into_iter();
+
+    Ok(ids.iter().zip(bitmaps).map(move |(id, bitmap)| {
+        let Some(bitmap) = bitmap else { return Ok((Vec::new(), 0)) };
+        let first_part = first_parts.next().flatten().unwrap_or_default();
+        Ok(names_with_bytes(&user_list((channel, *id)).users_from(store, first_part, &bitmap)?, &bitmap))
+    }))
 }
 
 /// Returns the sorted users who star the message afterwards, and whether anything changed. `None` if the user list is

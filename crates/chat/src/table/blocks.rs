@@ -17,7 +17,7 @@ use crate::table::keys;
 use crate::table::kv::{Direction, KeyRange, ReadKv, Result, Table, TableError};
 use crate::table::overlay::{DecodeError, Overlay, damaged, decode, encode};
 use crate::table::scan::{self, stop_if};
-use crate::types::model::{Message, Page, Period};
+use crate::types::model::{Message, PAGE_BYTES_MAX, PAGE_MAX, Page, Period};
 use crate::types::names::{ChannelName, Text, UserName};
 use crate::types::page::{self, MessageRef, Record};
 use crate::types::time::Timestamp;
@@ -32,6 +32,7 @@ const BLOCK_BYTES_MAX: usize = 4096;
 /// The capacity of the first segment. It doubles with each segment up to the maximum.
 const SEGMENT_MESSAGES_MIN: u64 = 64;
 const SEGMENT_MESSAGES_MAX: u64 = 1 << 18;
+const SEGMENTS_AT_ONCE_MAX: usize = 8;
 
 /// The segment that takes new messages. Part of the replicated state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -437,12 +438,81 @@ pub(crate) fn edited_text(store: &Overlay<'_>, channel: &ChannelName, id: Timest
 
 /// Reads a message without its stars. The message must exist in this channel.
 pub(crate) fn read(store: &Overlay<'_>, channel: &ChannelName, id: Timestamp) -> Result<Message> {
+    let segment = first_segment(store.kv(), &keys::segments(channel, id), Direction::Forward)?;
+    with_edit(store, read_in(store, segment, channel, id)?)
+}
+
+/// Like `read`, without the text of an edit.
+fn read_in(store: &Overlay<'_>, segment: Option<Timestamp>, channel: &ChannelName, id: Timestamp) -> Result<Message> {
     let missing = || missing_message(&keys::segment(channel, id));
-    let segment = first_segment(store.kv(), &keys::segments(channel, id), Direction::Forward)?.ok_or_else(missing)?;
+    let segment = segment.ok_or_else(missing)?;
+
+    // Most messages arrive alone, so their block has their own id. A lookup is several times cheaper than a scan.
+    let own = keys::block(segment, channel, id);
+    if let Some(block) = store.get(&own)? {
+        return message_in(&own, &block, channel, id);
+    }
+
     let found = scan::first(store.kv(), &keys::blocks(segment, channel, id), Direction::Forward, |key, value| {
         message_in(key, store.written(key).flatten().unwrap_or(value), channel, id)
     })?;
-    with_edit(store, found.ok_or_else(missing)?)
+    found.ok_or_else(missing)
+}
+
+/// Like `read`, for ids that ascend or descend. It ends early once the texts fill a page.
+pub(crate) fn read_each(store: &Overlay<'_>, channel: &ChannelName, ids: &[Timestamp]) -> Result<Vec<Message>> {
+    let (mut messages, mut bytes) = (Vec::with_capacity(ids.len()), 0);
+    let mut adjacent = read_adjacent(store.kv(), channel, ids)?.into_iter();
+    let mut segments = None;
+    for &id in ids {
+        let message = match adjacent.next() {
+            Some(message) => message,
+            None => {
+                let segments = match &mut segments {
+                    Some(known) => known,
+                    unknown @ None => unknown.insert(all_segments(store.kv(), channel)?),
+                };
+                read_in(store, segments.iter().copied().find(|begins| *begins <= id), channel, id)?
+            }
+        };
+
+        let message = with_edit(store, message)?;
+        bytes += message.text.as_str().len();
+        messages.push(message);
+        if bytes >= PAGE_BYTES_MAX {
+            break;
+        }
+    }
+    Ok(messages)
+}
+
+/// The newest first.
+fn all_segments(kv: &dyn ReadKv, channel: &ChannelName) -> Result<Vec<Timestamp>> {
+    scan::all(kv, &keys::segments(channel, Timestamp(u64::MAX)), |key, _| keys::id_of(key))
+}
+
+/// Scans for the first of these messages, as long as few others lie between them.
+fn read_adjacent(kv: &dyn ReadKv, channel: &ChannelName, ids: &[Timestamp]) -> Result<Vec<Message>> {
+    let (mut found, mut skipped, mut bytes) = (Vec::with_capacity(ids.len()), 0, 0);
+    let (Some(&first), Some(&last)) = (ids.first(), ids.last()) else { return Ok(Vec::new()) };
+    let page = Page {
+        limit: PAGE_MAX,
+        before: first.max(last).0.checked_add(1).map(Timestamp),
+        after: first.min(last).0.checked_sub(1).map(Timestamp),
+        ascending: first < last,
+    };
+
+    walk(kv, channel, &page, &mut |(id, user, text), _| {
+        if ids.get(found.len()) == Some(&id) {
+            bytes += text.len();
+            found.push(MessageRef { id, channel, user, text, starred_by: &[] }.to_message());
+        } else {
+            skipped += 1;
+        }
+        stop_if(found.len() == ids.len() || bytes >= PAGE_BYTES_MAX || scan::is_too_sparse(found.len(), skipped))
+    })?;
+    let damage = |invalid| damaged(&keys::segment(channel, first), invalid);
+    found.into_iter().map(|message| message.map_err(damage)).collect()
 }
 
 pub(crate) fn ever_had_messages(kv: &dyn ReadKv, channel: &ChannelName) -> Result<bool> {
@@ -509,18 +579,25 @@ pub(crate) fn walk(kv: &dyn ReadKv, channel: &ChannelName, page: &Page, visit: V
     {
         segments.to = after_first(kv, &keys::segments(channel, after))?.or(segments.to);
     }
-    while let Some(segment) = first_segment(kv, &segments, keys::direction(page))? {
-        if walk_segment(kv, (segment, channel), page, visit)?.is_break() {
-            break;
+
+    // One message is usually in the first segment, and a page of a quiet channel spans many.
+    let at_once = (page.limit as usize).clamp(1, SEGMENTS_AT_ONCE_MAX);
+    loop {
+        let next = scan::take(kv, &segments, (at_once, keys::direction(page)), |key, _| keys::id_of(key))?;
+        for segment in &next {
+            if walk_segment(kv, (*segment, channel), page, visit)?.is_break() {
+                return Ok(());
+            }
         }
-        let seen = keys::segment(channel, segment);
+
+        let Some(last) = next.get(at_once - 1) else { return Ok(()) };
+        let seen = keys::segment(channel, *last);
         if page.ascending {
             segments.to = Some(seen);
         } else {
             segments.from = KeyRange::after(&seen).from;
         }
     }
-    Ok(())
 }
 
 /// Like `walk`, for one segment. Returns `Break` if no further segment is needed.
@@ -541,11 +618,11 @@ fn walk_segment(
     }
     let mut flow = ControlFlow::Continue(());
     kv.scan(Table::Store, &blocks, keys::direction(page), &mut |key, value| {
-        let mut records = records(key, value).collect::<Result<Vec<_>>>()?;
-        if page.ascending {
-            records.reverse();
-        }
-        for (record, packed) in records {
+        // Only the reverse order needs a list.
+        let mut newest_first = records(key, value);
+        let mut all = if page.ascending { Vec::from_iter(&mut newest_first) } else { Vec::new() };
+        while let Some(next) = all.pop().or_else(|| newest_first.next()) {
+            let (record, packed) = next?;
             let id = record.0;
             let (is_before_start, is_past_end) = match page.ascending {
                 true => (is_early(id), is_late(id)),

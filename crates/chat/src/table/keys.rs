@@ -326,11 +326,6 @@ pub(crate) fn notes(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
     message_key(Family::Notes, channel, id)
 }
 
-/// The notes of messages from the oldest to the newest, both included.
-pub(crate) fn notes_between(channel: &ChannelName, oldest: Timestamp, newest: Timestamp) -> KeyRange {
-    inclusive(notes(channel, newest), &notes(channel, oldest))
-}
-
 pub(crate) fn all_notes(channel: &ChannelName, page: &Page) -> KeyRange {
     ids(compose(Family::Notes, &[channel.as_str()], None), page)
 }
@@ -510,11 +505,6 @@ pub(crate) fn starred(channel: &ChannelName, page: &Page) -> KeyRange {
 /// The stars of one channel's messages, or of all messages.
 pub(crate) fn all_starred(channel: Option<&ChannelName>) -> KeyRange {
     under(&compose(Family::Stars, channel.map(ChannelName::as_str).as_slice(), None), None)
-}
-
-/// The stars of messages from the first to the last, both included.
-pub(crate) fn starred_between(channel: &ChannelName, first: Timestamp, last: Timestamp) -> KeyRange {
-    inclusive(stars(channel, last), &stars(channel, first))
 }
 
 pub(crate) fn user_star(channel: &ChannelName, user: &UserName, id: Timestamp) -> Vec<u8> {

@@ -49,6 +49,8 @@ pub(crate) enum Fact {
     HasLaterMarks,
     Groups,
     Guests,
+    /// Its name is a conversation, a zero byte, and the query (`reads/conditional.rs`).
+    PageHash,
 }
 
 impl Fact {
@@ -57,6 +59,7 @@ impl Fact {
             Self::Head | Self::Subject => Part::Head,
             Self::NewestShown | Self::LastPostTime => Part::Activity,
             Self::NewestCall => Part::Calls,
+            Self::PageHash => Part::Pages,
             Self::MemberCount => Part::Members,
             Self::Reach | Self::Joined | Self::JoinedGroups | Self::Closings => Part::Access,
             Self::HasLaterMarks => Part::Saved,
@@ -109,7 +112,7 @@ impl Entry {
     }
 
     fn bytes(&self) -> usize {
-        ENTRY_BYTES + self.encoded.len()
+        ENTRY_BYTES + self.name.len() + self.encoded.len()
     }
 }
 
@@ -185,7 +188,8 @@ impl Memo {
         let entry = bucket.iter().find(|entry| entry.is(fact, name))?;
 
         let has_changed = |name: &str| self.stamps.get(fact.part(), name) > entry.as_of.min(self.as_of);
-        if has_changed(name) || others.iter().copied().any(has_changed) {
+        let subject = name.split_once('\0').map_or(name, |(subject, _)| subject);
+        if has_changed(subject) || others.iter().copied().any(has_changed) {
             return None;
         }
         postcard::from_bytes(&entry.encoded).ok()

@@ -4,11 +4,15 @@ use crate::table::keys;
 use crate::table::kv::{Direction, KeyRange, ReadKv, Result, Table};
 use crate::table::overlay::decode;
 use crate::types::model::{PAGE_BYTES_MAX, PAGE_MAX};
+use crate::types::time::Timestamp;
 use serde::de::DeserializeOwned;
 use std::ops::ControlFlow;
 
 /// Up to 12 keys are looked up one by one. A scan would also visit all pairs between them.
 const LOOKUPS_MAX: usize = 12;
+/// A lookup costs as much as this many steps of a scan.
+const SKIPPED_PER_LOOKUP: usize = 4;
+const SKIPPED_FREE: usize = 32;
 
 pub fn stop_if(is_done: bool) -> ControlFlow<()> {
     if is_done { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
@@ -92,7 +96,12 @@ pub(crate) fn page<T>(
     Ok((found, space.has_more))
 }
 
-/// The record under each of these sorted keys, if there is one. Many keys take one scan, so they must lie close together.
+/// Whether a scan for some records has passed so many others that lookups are cheaper for the rest.
+pub(crate) fn is_too_sparse(passed: usize, skipped: usize) -> bool {
+    skipped > SKIPPED_FREE + SKIPPED_PER_LOOKUP * passed
+}
+
+/// The record under each of these sorted keys, if there is one.
 pub(crate) fn each<T: DeserializeOwned>(kv: &dyn ReadKv, keys: &[Vec<u8>]) -> Result<Vec<Option<T>>> {
     each_with(kv, keys, |key, value| decode(key, value))
 }
@@ -103,18 +112,54 @@ pub(crate) fn each_with<T>(
     keys: &[Vec<u8>],
     read: impl Fn(&[u8], &[u8]) -> Result<T>,
 ) -> Result<Vec<Option<T>>> {
-    if keys.len() <= LOOKUPS_MAX {
-        return keys.iter().map(|key| kv.get(Table::Store, key)?.map(|value| read(key, &value)).transpose()).collect();
+    each_by(kv, keys.len(), |index| &keys[index], read)
+}
+
+/// Like `each`, for one record of each of a channel's messages. The ids ascend or descend.
+pub(crate) fn of_messages<T: DeserializeOwned>(
+    kv: &dyn ReadKv,
+    ids: &[Timestamp],
+    key_of: impl Fn(Timestamp) -> Vec<u8>,
+) -> Result<Vec<Option<T>>> {
+    // These keys sort the newest message first.
+    let is_ascending = ids.first() < ids.last();
+    let key_at = |index: usize| key_of(ids[if is_ascending { ids.len() - 1 - index } else { index }]);
+    let mut found = each_by(kv, ids.len(), key_at, |key, value| decode(key, value))?;
+    if is_ascending {
+        found.reverse();
+    }
+    Ok(found)
+}
+
+/// Scans while the keys lie close together, and looks up the rest. A scan that finds nothing builds only two keys.
+fn each_by<K: AsRef<[u8]>, T>(
+    kv: &dyn ReadKv,
+    count: usize,
+    key_at: impl Fn(usize) -> K,
+    read: impl Fn(&[u8], &[u8]) -> Result<T>,
+) -> Result<Vec<Option<T>>> {
+    let mut found = Vec::with_capacity(count);
+    if count > LOOKUPS_MAX {
+        let (mut wanted, mut skipped) = (key_at(0), 0_usize);
+        let range = keys::inclusive(wanted.as_ref().to_vec(), key_at(count - 1).as_ref());
+        kv.scan(Table::Store, &range, Direction::Forward, &mut |key, value| {
+            skipped += 1;
+            while found.len() < count && wanted.as_ref() <= key {
+                let is_wanted = wanted.as_ref() == key;
+                found.push(is_wanted.then(|| read(key, value)).transpose()?);
+                skipped = skipped.saturating_sub(usize::from(is_wanted));
+                wanted = key_at(found.len().min(count - 1));
+            }
+            Ok(stop_if(is_too_sparse(found.len(), skipped)))
+        })?;
+        if !is_too_sparse(found.len(), skipped) {
+            found.resize_with(count, || None);
+        }
     }
 
-    let mut found: Vec<_> = keys.iter().map(|_| None).collect();
-    let (Some(first), Some(last)) = (keys.first(), keys.last()) else { return Ok(found) };
-    kv.scan(Table::Store, &keys::inclusive(first.clone(), last), Direction::Forward, &mut |key, value| {
-        if let Ok(index) = keys.binary_search_by(|wanted| wanted.as_slice().cmp(key)) {
-            found[index] = Some(read(key, value)?);
-        }
-        Ok(ControlFlow::Continue(()))
-    })?;
+    for key in (found.len()..count).map(key_at) {
+        found.push(kv.get(Table::Store, key.as_ref())?.map(|value| read(key.as_ref(), &value)).transpose()?);
+    }
     Ok(found)
 }
 

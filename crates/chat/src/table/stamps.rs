@@ -22,6 +22,8 @@ pub(crate) enum Part {
     Activity,
     /// A conversation's record, details, attributes and segments, and the members of a direct one.
     Head,
+    /// All that the pages of a conversation show: its messages with their notes, stars and reactions.
+    Pages,
     /// A conversation's members.
     Members,
     /// A channel's messages for all members.

@@ -63,22 +63,30 @@ pub(crate) struct UserList<'m> {
 }
 
 impl UserList<'_> {
-    fn key(&self, part: u8) -> Vec<u8> {
+    pub(crate) fn key(&self, part: u8) -> Vec<u8> {
         let (channel, id) = self.message;
         keys::user_list(self.family, channel, id, part)
     }
 
     /// All users, ordered by index. Reports damage if `bitmap` refers to a missing user.
     pub(crate) fn users(&self, store: &Overlay<'_>, bitmap: &UserBitmap) -> Result<Vec<UserName>> {
-        let mut users = Vec::new();
-        for part in 0..PARTS_MAX {
-            let more: Vec<UserName> = store.read(&self.key(part))?.unwrap_or_default();
-            let is_last = more.len() < PART_USERS;
-            users.extend(more);
-            if is_last {
+        self.users_from(store, store.read(&self.key(0))?.unwrap_or_default(), bitmap)
+    }
+
+    /// Like `users`, for a caller that has read the first part of the list.
+    pub(crate) fn users_from(
+        &self,
+        store: &Overlay<'_>,
+        mut users: Vec<UserName>,
+        bitmap: &UserBitmap,
+    ) -> Result<Vec<UserName>> {
+        for part in 1..PARTS_MAX {
+            if users.len() < usize::from(part) * PART_USERS {
                 break;
             }
+            users.extend(store.read::<Vec<UserName>>(&self.key(part))?.unwrap_or_default());
         }
+
         if bitmap.end() > users.len() {
             return Err(damaged(&self.key(0), "a star or a reaction refers to a user who is not in this list"));
         }

@@ -7,6 +7,7 @@ mod v13;
 
 use crate::error::ServiceError;
 use crate::service::ClientService;
+use crate::service::pages::Reading;
 use lockstep_chat::{TypedRead, TypedWrite};
 use lockstep_protocol::operation::OperationError;
 
@@ -19,6 +20,14 @@ impl ClientService {
         match self.write_as_operator(write).await {
             Err(ServiceError::Operation(OperationError::UpgradeUnfinished)) => Ok(()),
             result => result.map(drop),
+        }
+    }
+
+    /// For a read that only saves work. `None` if the cluster does not know it yet.
+    pub(crate) async fn fetch_if_known<R: TypedRead>(&self, read: R) -> Result<Option<Reading<R>>, ServiceError> {
+        match self.fetch(read).await {
+            Err(ServiceError::Operation(OperationError::UpgradeUnfinished)) => Ok(None),
+            result => result.map(Some),
         }
     }
 

@@ -10,7 +10,8 @@ use crate::service::namesakes::TypedChannel;
 use crate::state::ClientApi;
 use actix_web::web;
 use lockstep_chat::{
-    By, ChannelName, CheckWriter, Proof, ReadAccess, ReadAudit, TokenId, TypedRead, TypedWrite, UserName,
+    By, ChannelName, CheckWriter, MessagePage, PageQuery, Proof, ReadAccess, ReadAudit, TokenId, TypedRead, TypedWrite,
+    UserName,
 };
 use lockstep_protocol::operation::Receipt;
 use std::cell::Cell;
@@ -119,6 +120,18 @@ impl<'a> Context<'a> {
         let reading = self.api.service.fetch(self.caller.attach_if_authenticated(read)?).await?;
         self.keep(reading.receipt());
         Reply::shared(reading, reply)
+    }
+
+    /// Like `read_shared`, and the gateway keeps the JSON for later requests of anybody who may read the page.
+    pub async fn read_kept<E: Endpoint>(
+        &self,
+        query: PageQuery,
+        reply: impl FnOnce(&MessagePage) -> Answered<E>,
+    ) -> Answered<E> {
+        let write = |page: &MessagePage| reply(page)?.into_json();
+        let (json, receipt) = self.api.service.page_json(self.caller.if_authenticated()?, query, write).await?;
+        self.keep(receipt);
+        Ok(Reply::of_json(json))
     }
 
     /// Writes as the caller, with the request's idempotency key.

@@ -77,12 +77,12 @@ impl<E: Endpoint> Reply<E> {
         Self(Output::Raw(response), PhantomData)
     }
 
-    fn of_json(json: Bytes) -> Self {
+    pub(super) fn of_json(json: Bytes) -> Self {
         let status = E::SPEC.statuses.first().copied().unwrap_or_default();
         Self(Output::Json { status, json, cookies: Vec::new() }, PhantomData)
     }
 
-    fn into_json(self) -> Result<Bytes, ApiError> {
+    pub(super) fn into_json(self) -> Result<Bytes, ApiError> {
         if let Output::Json { json, .. } = self.0 { Ok(json) } else { Err(NO_JSON) }
     }
 

@@ -4,11 +4,12 @@
 
 use super::read_throttle::ReadThrottle;
 use super::semaphore::KeyedSemaphore;
-use super::table::{PAGES_MAX, PAGES_PER_LONG_QUERY};
+use super::table::{PAGES_MAX, PAGES_PER_LONG_QUERY, READ_COUNTED_MAX};
 use lockstep_chat::{Cost, Proof, Query, UserName};
 use lockstep_protocol::walls::lock;
 use std::sync::{Arc, Mutex};
 use std::time::Instant;
+use tokio::runtime::Handle;
 use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::sleep;
 
@@ -37,6 +38,29 @@ impl Drop for ReadPermit {
     fn drop(&mut self) {
         if let Some(throttle) = &self.throttle {
             lock(throttle).count(self.user.clone(), self.begun, Instant::now());
+        }
+    }
+}
+
+/// Holds the permit while `read` runs. If its caller leaves, the permit is kept until the read has counted in full.
+/// Otherwise a client could escape its limits by leaving at once.
+pub(crate) async fn counted_in_full<T>(permit: Option<ReadPermit>, read: impl Future<Output = T>) -> T {
+    let mut unfinished = Unfinished(permit);
+    let result = read.await;
+    unfinished.0 = None;
+    result
+}
+
+struct Unfinished(Option<ReadPermit>);
+
+impl Drop for Unfinished {
+    fn drop(&mut self) {
+        // A runtime that shuts down drops its tasks, too.
+        if let (Some(permit), Ok(runtime)) = (self.0.take(), Handle::try_current()) {
+            runtime.spawn(async move {
+                sleep(READ_COUNTED_MAX.saturating_sub(permit.begun.elapsed())).await;
+                drop(permit);
+            });
         }
     }
 }
@@ -105,6 +129,17 @@ mod tests {
         assert_eq!([&first, &second, &third, &other].map(Option::is_some), [true, true, false, true]);
         drop(first);
         assert!(take("eve").is_some());
+    }
+
+    #[actix_rt::test]
+    async fn an_abandoned_read_keeps_its_permit_until_it_has_counted_in_full() {
+        let permits = ReadPermits::default();
+        let take_all = || permits.take_pages(UserName::anonymous(), Proof::Gateway, PAGES_MAX as u32);
+        let begun = Instant::now();
+        assert_eq!(counted_in_full(take_all().await, std::future::pending::<()>()).now_or_never(), None);
+
+        take_all().await;
+        assert!(begun.elapsed() >= READ_COUNTED_MAX);
     }
 
     #[test]

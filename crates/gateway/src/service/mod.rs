@@ -12,6 +12,7 @@ mod caller;
 pub mod exposure;
 pub mod files;
 pub mod groups;
+mod kept_pages;
 pub mod namesakes;
 pub mod operator;
 pub mod own_bot;
@@ -30,7 +31,7 @@ pub use caller::{Asked, Caller};
 
 use crate::error::ServiceError;
 use crate::limits::event_bytes::{self, EventBytesLimit};
-use crate::limits::read_permits::ReadPermits;
+use crate::limits::read_permits::{ReadPermits, counted_in_full};
 use crate::limits::turns::Turns;
 use crate::service::files::Shortage;
 use crate::service::pages::{Pages, QueryResult, ReadResult, Reading};
@@ -56,6 +57,8 @@ use tokio::sync::OnceCell;
 pub struct ClientService {
     gateway: Arc<dyn GatewayHandle>,
     pages: Arc<Pages>,
+    kept_pages: Arc<kept_pages::KeptPages>,
+    read_permits: Arc<ReadPermits>,
     is_leaving: Arc<AtomicBool>,
     /// Whether the cluster is known to be closed. A closed cluster is never opened again.
     is_closed: Arc<AtomicBool>,
@@ -90,6 +93,8 @@ impl ClientService {
         Self {
             gateway,
             pages: Arc::default(),
+            kept_pages: Arc::default(),
+            read_permits: Arc::default(),
             is_leaving: Arc::default(),
             is_closed: Arc::default(),
             tokens: Tokens::new(sessions),
@@ -115,7 +120,7 @@ impl ClientService {
 
     /// Limits each user's time for pages. Call it before the first clone.
     pub(crate) fn with_read_throttle(self) -> Self {
-        Self { pages: Pages::with_read_throttle().into(), ..self }
+        Self { read_permits: ReadPermits::throttled().into(), ..self }
     }
 
     /// Executes a write. An error means that the write had no effect, or that its outcome is unknown.
@@ -172,7 +177,7 @@ impl ClientService {
         lock_cache(&self.shortage).take()
     }
 
-    /// Concurrent requests for the same page share one read. Needs an actix thread.
+    /// Concurrent requests for the same page share one read if they have no caller. Needs an actix thread.
     pub async fn read<R: TypedRead>(&self, read: R) -> Result<R::Answer, ServiceError> {
         self.fetch(read).await?.answer()
     }
@@ -184,12 +189,16 @@ impl ClientService {
 
     /// For a read that does not go through this service.
     pub fn read_permits(&self) -> &ReadPermits {
-        &self.pages.read_permits
+        &self.read_permits
     }
 
     async fn share(&self, query: Query) -> ReadResult {
         if !query.is_page() {
             return self.ask(query).await;
+        }
+        if query.split().0.is_some() {
+            let permit = self.read_permits.take(&query).await;
+            return counted_in_full(permit, self.ask(query)).await;
         }
         let service = self.clone();
         self.pages.get(query, async move |query| service.ask(query).await).await
@@ -307,6 +316,7 @@ fn needs_no_account(query: &Query) -> bool {
         Query::History(ReadHistory { channel, .. })
         | Query::Stars(ReadStars { channel, .. })
         | Query::Channel(ReadChannel { channel }) => !channel.is_private(),
+        Query::PageUnlessKnown(_) => query.channel().is_some_and(|channel| !channel.is_private()),
         other => matches!(other, Query::Message(_) | Query::Channels(_) | Query::Access(_)),
     }
 }

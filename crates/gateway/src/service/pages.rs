@@ -1,5 +1,4 @@
-//! Reads a page once for all clients that ask for it at the same time. Only equal queries share a read, and a query
-//! includes its authenticated caller. So unauthenticated clients share reads, but different signed-in users do not.
+//! Reads a page once for all clients without a proof that ask for it at the same time, as in a cluster without accounts.
 //!
 //! A request that arrives during a read waits for the next read, because the current one may lack recent commits. The
 //! next read begins after all its requests have arrived, so each client sees what it would have seen alone (S2). The
@@ -9,8 +8,6 @@
 
 use super::BROKEN_PEER;
 use crate::error::{ApiError, ServiceError};
-use crate::limits::read_permits::{ReadPermit, ReadPermits};
-use crate::limits::table::READ_COUNTED_MAX;
 use bytes::Bytes;
 use lockstep_chat::{Found, Query, TypedRead};
 use lockstep_protocol::operation::Receipt;
@@ -22,7 +19,7 @@ use std::rc::Rc;
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 use tokio::sync::oneshot;
-use tokio::time::{Instant, sleep_until, timeout};
+use tokio::time::timeout;
 
 /// How long later requests wait for a running read. Then their own read starts in parallel.
 const TIMEOUT: Duration = Duration::from_millis(50);
@@ -75,24 +72,16 @@ impl<R: TypedRead> Reading<R> {
 
 pub(super) type ReadResult = Result<Arc<QueryResult>, ServiceError>;
 
-/// A result keeps its user's permit until the request takes it. Otherwise pages would pile up for paused requests.
-type Delivery = (ReadResult, Option<Arc<ReadPermit>>);
-
 /// The requests that wait for the next read of a page.
-type Waiters = Vec<oneshot::Sender<Delivery>>;
+type Waiters = Vec<oneshot::Sender<ReadResult>>;
 
 /// The pages that are being read now. A page is a list or a part of a file (`Query::is_page`).
 #[derive(Debug, Default)]
 pub(super) struct Pages {
     waiters: Mutex<HashMap<Query, Waiters>>,
-    pub(super) read_permits: ReadPermits,
 }
 
 impl Pages {
-    pub(super) fn with_read_throttle() -> Self {
-        Self { read_permits: ReadPermits::throttled(), ..Self::default() }
-    }
-
     /// The result of a `read` of this query that begins after this call. Needs an actix thread.
     pub(super) async fn get(
         self: &Arc<Self>,
@@ -103,11 +92,11 @@ impl Pages {
         if self.ask(&query, sender) {
             actix_rt::spawn(self.clone().read_for_all(query, read));
         }
-        result.await.map_or(Err(ServiceError::Internal("the read of a page was cancelled")), |(result, _permit)| result)
+        result.await.unwrap_or(Err(ServiceError::Internal("the read of a page was cancelled")))
     }
 
     /// Adds a request. Returns whether the page is not being read yet, so that the caller must start.
-    fn ask(&self, query: &Query, sender: oneshot::Sender<Delivery>) -> bool {
+    fn ask(&self, query: &Query, sender: oneshot::Sender<ReadResult>) -> bool {
         let mut read = lock_cache(&self.waiters);
         match read.get_mut(query) {
             Some(waiters) => {
@@ -122,23 +111,17 @@ impl Pages {
     async fn read_for_all(self: Arc<Self>, query: Query, read: impl AsyncFn(Query) -> ReadResult + 'static) {
         let read = Rc::new(read);
         while let Some(mut waiters) = self.next(&query) {
-            let pages = self.clone();
             let read = read.clone();
             let query = query.clone();
             let reading = actix_rt::spawn(async move {
-                let permit = tokio::select! {
-                    biased;
-                    permit = pages.read_permits.take(&query) => permit.map(Arc::new),
-                    () = all_gone(&mut waiters) => return,
-                };
                 let result = tokio::select! {
                     biased;
                     result = read(query) => result,
-                    () = abandoned(&mut waiters) => return,
+                    () = all_gone(&mut waiters) => return,
                 };
 
                 for waiter in waiters {
-                    let _ = waiter.send((result.clone(), permit.clone())); // Its client may have gone.
+                    let _ = waiter.send(result.clone()); // Its client may have gone.
                 }
             });
             let _ = timeout(TIMEOUT, reading).await; // A slow read continues by itself.
@@ -156,13 +139,6 @@ impl Pages {
         }
         Some(take(waiters))
     }
-}
-
-/// A read first counts in full for its user's throttle. Otherwise a client could escape its limits by leaving at once.
-async fn abandoned(waiters: &mut Waiters) {
-    let counted_at = Instant::now() + READ_COUNTED_MAX;
-    all_gone(waiters).await;
-    sleep_until(counted_at).await;
 }
 
 async fn all_gone(waiters: &mut Waiters) {
@@ -300,14 +276,12 @@ mod tests {
     }
 
     #[actix_rt::test]
-    async fn an_abandoned_read_is_cancelled_when_it_has_counted_in_full() {
+    async fn an_abandoned_read_is_cancelled() {
         let pages = Arc::default();
         let cluster = Rc::new(Cluster::default());
-        let begun = Instant::now();
         ask(&pages, &cluster, "general").await.abort();
 
         let (_, mut reading) = cluster.readings.take().pop_front().expect("somebody reads");
         timeout(Duration::from_secs(60), reading.closed()).await.expect("the read is cancelled");
-        assert!(begun.elapsed() >= READ_COUNTED_MAX);
     }
 }

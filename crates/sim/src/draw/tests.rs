@@ -152,19 +152,21 @@ fn s9_each_alert_is_answered_or_runs_out_despite_faults() {
     assert!(RACES.iter().chain(&[Corner::Unanswered]).all(|corner| corners.contains(corner)), "only {corners:?}");
 }
 
-/// Returns the number of differences.
-fn history_with_browsers(seed: u64) -> usize {
+/// Returns the number of differences, and that of the uses of kept pages.
+fn history_with_browsers(seed: u64) -> (usize, usize) {
     let users = ["u0", "u1", "u2", "u3"].map(|name| UserName::new(name).expect("a name"));
     let workload = if seed.is_multiple_of(4) { Workload::Team } else { Workload::Everything };
     let mut seen = Seen { browsers: Some(Browsers::new(seed, &users)), ..Seen::default() };
 
     assert_eq!(history(workload, seed, NEWEST, &mut seen), Ok(()), "seed {seed}");
-    seen.browsers.map_or(0, |browsers| browsers.differences)
+    seen.browsers.map_or((0, 0), |browsers| (browsers.differences, browsers.kept_pages.uses))
 }
 
 #[test]
-fn merged_changes_equal_the_whole_answer_under_all_operations() {
-    assert!((0..12).map(history_with_browsers).sum::<usize>() >= 10, "differences occur");
+fn merged_changes_and_kept_pages_equal_fresh_reads_under_all_operations() {
+    let (differences, uses): (Vec<_>, Vec<_>) = (0..12).map(history_with_browsers).unzip();
+    assert!(differences.iter().sum::<usize>() >= 10, "differences occur");
+    assert!(uses.iter().sum::<usize>() >= 100, "kept pages are used");
 }
 
 #[test]
