@@ -14,6 +14,7 @@ pub const READERS: &str = "readers";
 
 // No token of a text begins with punctuation, so these terms never collide with one.
 pub const HAS_FILE: &str = "+";
+pub const HAS_LINK: &str = "/";
 pub const ANY_MENTION: &str = "@";
 
 pub fn mention(handle: &str) -> String {
@@ -54,7 +55,11 @@ pub fn document(message: &Document<'_>) -> TantivyDocument {
     let mut terms = format!("{} {}", author(message.author), channel(message.channel));
     terms.reserve(message.text.len() + 1);
     let mentions = Vec::from_iter(message.mentions.iter().map(|handle| mention(handle)));
-    let flags = [message.has_file.then_some(HAS_FILE), mentions.first().map(|_| ANY_MENTION)];
+    let flags = [
+        message.has_file.then_some(HAS_FILE),
+        message.has_link.then_some(HAS_LINK),
+        mentions.first().map(|_| ANY_MENTION),
+    ];
     let words = tokens(&message.text).map(|token| token.text);
     for term in words.chain(mentions.iter().map(String::as_str)).chain(flags.into_iter().flatten()) {
         terms.extend([" ", term]);

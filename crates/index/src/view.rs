@@ -75,6 +75,7 @@ impl View {
             wish.author.map(|author| fields::author(author.as_str())),
             wish.channel.map(fields::channel),
             wish.has_file.then(|| fields::HAS_FILE.to_owned()),
+            wish.has_link.then(|| fields::HAS_LINK.to_owned()),
         ];
         let mut all = Vec::from_iter(filters.into_iter().flatten().map(|term| any_of([term])));
         all.extend(wish.only.iter().map(|only| any_of(only.iter().map(fields::channel))));

@@ -27,6 +27,7 @@ pub struct Document<'d> {
     /// The mentioned handles.
     pub mentions: Vec<String>,
     pub has_file: bool,
+    pub has_link: bool,
 }
 
 type Visit<'v> = &'v mut dyn FnMut(Document<'_>);
@@ -45,6 +46,7 @@ fn visit_record(
     let text = edited.as_ref().map_or(text, |edited| edited.as_str());
     let mut text = forwards::with_copy(store, id, text, &own)?.into_owned();
     let files = notes::files(&own);
+    let has_link = super::filters::has_link(&text);
     let mut mentions = Vec::new();
     if has_markup(&text) {
         let parts = parse(&text);
@@ -57,7 +59,7 @@ fn visit_record(
     }
     text.extend(files.iter().flat_map(|file| [" ", file.info.name.as_str()]));
     let rank = Rank::of(id, notes::posted_at(id, &own));
-    visit(Document { rank, channel, author, text: fold(&text), mentions, has_file: !files.is_empty() });
+    visit(Document { rank, channel, author, text: fold(&text), mentions, has_file: !files.is_empty(), has_link });
     Ok(())
 }
 

@@ -19,9 +19,11 @@ use lockstep_text::{has_markup, parse};
 /// Each page looks up the times of all listed messages.
 const LISTED_MAX: usize = 5_000;
 
-fn has_link(text: &str) -> bool {
+/// The index asks this for each message, so most texts are not parsed.
+pub(super) fn has_link(text: &str) -> bool {
     let is_web = |link: &str| link.get(..4).is_some_and(|scheme| scheme.eq_ignore_ascii_case("http"));
-    parse(text).spans().any(|span| span.address().as_deref().is_some_and(is_web))
+    (text.contains("://") || text.contains("www"))
+        && parse(text).spans().any(|span| span.address().as_deref().is_some_and(is_web))
 }
 
 fn is_to(user: &UserName, message: &Message) -> bool {
@@ -66,6 +68,10 @@ impl<'m> Matcher<'m> {
     /// The reader, if the search has `to:me`.
     pub(super) fn addressee(&self) -> Option<&'m UserName> {
         if self.filters.contains(&&Term::ToMe) { self.reader.name() } else { None }
+    }
+
+    pub(super) fn needs_link(&self) -> bool {
+        self.filters.contains(&&Term::HasLink)
     }
 
     /// A short list that holds all hits, if one of the filters has such a list.

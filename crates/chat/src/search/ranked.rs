@@ -194,6 +194,7 @@ impl<'b> Best<'b> {
             author: walk.matcher.author.first().copied(),
             channel: walk.channel,
             has_file: walk.matcher.has_file,
+            has_link: walk.matcher.needs_link(),
             private: if walk.channel.is_some() { None } else { private_of(walk.store, reader)? },
             only: reader.limited_to(walk.store)?,
             renamed,

@@ -44,6 +44,7 @@ pub struct Wish<'w> {
     pub author: Option<&'w UserName>,
     pub channel: Option<&'w ChannelName>,
     pub has_file: bool,
+    pub has_link: bool,
     /// The private conversations that the reader may see. `None` for all.
     pub private: Option<Vec<ChannelName>>,
     /// The only conversations that the reader may see, if the reach is limited.

@@ -109,7 +109,7 @@ pub fn search(random: &mut Rng, last: Timestamp) -> FindMessages {
     let terms = (0..random.usize(1..3)).map(|place| match random.u8(..12) {
         0 => Term::From(user(random)),
         1 if place == 0 => Term::In(channel(random.usize(..4))),
-        2 => Term::HasFile,
+        2 => [Term::HasFile, Term::HasLink][random.usize(..2)].clone(),
         3 if place > 0 => Term::Without(phrase(random)),
         4 if place > 0 => [Term::ToMe, Term::HasLink][random.usize(..2)].clone(),
         5..7 => Term::Loose(phrase(random)),

@@ -132,10 +132,10 @@ fn a_prefix_of_many_words_still_uses_the_index() {
 }
 
 #[test]
-fn loose_words_and_addressees_use_the_index_among_hashes() {
+fn loose_words_links_and_addressees_use_the_index_among_hashes() {
     let (mut store, ada) = (draw::team(), UserName::new("ada").expect("a name"));
-    let text =
-        Text::new("@ada Müller, Schroeder: Frühjahrskampagne, Arbeitsunfähigkeitsbescheinigung").expect("a text");
+    let text = Text::new("@ada Müller, Schroeder: Frühjahrskampagne, Arbeitsunfähigkeitsbescheinigung www.example.org")
+        .expect("a text");
     let post = Post { channel: draw::channel(0), text, create_channel: false };
     store.apply(vec![(UserName::new("bob").expect("a name"), post.into())]);
     let id = store.last;
@@ -143,7 +143,7 @@ fn loose_words_and_addressees_use_the_index_among_hashes() {
     store.catch_up();
 
     let words = ["muel", "schröder", "kampagne", "bescheinigung"].map(|word| Term::Loose(word.into()));
-    for term in words.into_iter().chain([Term::ToMe]) {
+    for term in words.into_iter().chain([Term::ToMe, Term::HasLink]) {
         let read = draw::search_for(vec![term], 9);
         store.tables.lookups.set(0);
         assert_eq!(store.find(&ada, &read, true), Some(vec![id]), "{read:?}");
