@@ -7,9 +7,9 @@ use lockstep_chat::table::kv::{Assisted, WriteBatch};
 use lockstep_chat::table::memo::{self, Memo};
 use lockstep_chat::table::stamps::Stamps;
 use lockstep_chat::{
-    Caller, ChannelName, Extent, FoundGroup, OwnConversation, Profile, Proof, ReadAccess, ReadChanges,
-    ReadChannelFacts, ReadJoined, ReadKv, ReadSummary, ReadVisibility, Since, Summary, Timestamp, TypedRead, Unread,
-    UserName, changes,
+    Caller, ChannelName, Extent, FoundGroup, OwnConversation, Page, Profile, Proof, ReadAccess, ReadChanges,
+    ReadChannelFacts, ReadJoined, ReadKv, ReadStarsOf, ReadSummary, ReadVisibility, Since, Summary, Timestamp,
+    TypedRead, Unread, UserName, changes,
 };
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -159,6 +159,10 @@ fn compare_with_reads(whole: &Shown, (plain, assisted): (&dyn ReadKv, &Assisted<
     assert_eq!(listed, read(plain, user, ReadJoined { user: user.clone() }), "{place}");
     assert_eq!(whole.inbox, read(plain, user, ReadSummary { user: user.clone() }), "{place}");
     assert_eq!(read(assisted, user, ReadVisibility), read(plain, user, ReadVisibility), "{place}");
+
+    let stars =
+        ReadStarsOf { user: user.clone(), page: Page { limit: 30, before: None, after: None, ascending: false } };
+    assert_eq!(read(assisted, user, stars.clone()), read(plain, user, stars), "{place}");
 
     let facts = ReadChannelFacts { channels: whole.conversations.keys().cloned().collect() };
     assert_eq!(read(assisted, user, facts.clone()), read(plain, user, facts), "{place}");

@@ -22,7 +22,7 @@ fn s2_a_kept_page_shows_each_change_at_once() {
 
     for (method, part, body, field, expected) in [
         ("PATCH", "", json!({ "text": "edited" }), "/0/text", json!("edited")),
-        ("PUT", "/reactions/tada", Value::Null, "/0/reactions/0/count", json!(1)),
+        ("PUT", "/reactions?name=tada", Value::Null, "/0/reactions/0/count", json!(1)),
     ] {
         let lists = ["/v1/channels/plans/messages", "/v1/channels/plans/stars"];
         lists.iter().for_each(|path| drop(messages(&bob, path)));

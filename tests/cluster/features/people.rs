@@ -207,6 +207,12 @@ fn scim_adopts_a_person_by_the_address_and_ends_their_access() {
     assert_eq!(scim.asks("POST", "/scim/v2/Users", &robert).json["scimType"], "uniqueness");
     let found = scim.does("GET", "/scim/v2/Users?filter=userName+eq+%22bob@example.org%22", &Value::Null);
     assert_eq!(found["totalResults"], 1);
+    for (page, resources) in
+        [("startIndex=1", &found["Resources"]), ("startIndex=2", &json!([])), ("count=0", &json!([]))]
+    {
+        let listed = scim.does("GET", &format!("/scim/v2/Users?{page}"), &Value::Null);
+        assert_eq!((&listed["Resources"], &listed["totalResults"]), (resources, &json!(1)), "{page}");
+    }
     assert_eq!(admin.asks("PATCH", "/v1/users/bob", &json!({ "display_name": "B" })).code(), "managed_by_directory");
     let group =
         scim.does("POST", "/scim/v2/Groups", &json!({ "displayName": "Sales Team", "members": [{ "value": "bob" }] }));

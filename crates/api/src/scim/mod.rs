@@ -130,6 +130,11 @@ trait Resources {
     /// Returns at least the resources that match the request's filter.
     async fn candidates(scim: &Scim<'_>) -> Result<Vec<Value>, Error>;
 
+    /// The requested page of all resources, and their number, if that costs less than `candidates`.
+    async fn page_of_all(_scim: &Scim<'_>) -> Result<Option<(Vec<Value>, usize)>, Error> {
+        Ok(None)
+    }
+
     /// Adds the parts that cost further reads.
     async fn complete(_scim: &Scim<'_>, resource: Value) -> Result<Value, Error> {
         Ok(resource)
@@ -178,10 +183,23 @@ impl Scim<'_> {
         Ok(all)
     }
 
+    async fn list<R: Resources>(&self) -> Result<Value, Error> {
+        if self.query.filter.is_none()
+            && let Some((page, total)) = R::page_of_all(self).await?
+        {
+            return self.shown(page, total).await;
+        }
+        self.page(self.matches::<R>().await?).await
+    }
+
     async fn page(&self, all: Vec<Value>) -> Result<Value, Error> {
         let total = all.len();
+        self.shown(self.query.page(all), total).await
+    }
+
+    async fn shown(&self, page: impl IntoIterator<Item = Value>, total: usize) -> Result<Value, Error> {
         let mut shown = Vec::new();
-        for resource in self.query.page(all) {
+        for resource in page {
             let is_group = resource["meta"]["resourceType"] == Kind::Group.name();
             shown.push(self.query.select(if is_group {
                 groups::Groups::complete(self, resource).await?
@@ -197,7 +215,7 @@ impl Scim<'_> {
         let patched = |old: &Value| R::KIND.normalize(&patch::apply(R::KIND, old.clone(), &self.body)?);
         let (status, resource) = match (method.as_str(), id) {
             ("GET" | "HEAD", None) | ("POST", Some(".search")) => {
-                return Ok((StatusCode::OK, self.page(self.matches::<R>().await?).await?));
+                return Ok((StatusCode::OK, self.list::<R>().await?));
             }
             ("GET" | "HEAD", Some(id)) => (StatusCode::OK, R::get(self, id).await?),
             ("POST", None) => (StatusCode::CREATED, R::create(self, R::KIND.normalize(&self.body)?).await?),

@@ -12,7 +12,7 @@ pub(super) struct Query {
     pub(super) filter: Option<Filter>,
     /// Counted from 1.
     pub(super) start: usize,
-    count: usize,
+    pub(super) count: usize,
     /// Paths in lower case.
     included: Vec<String>,
     excluded: Vec<String>,

@@ -6,7 +6,8 @@
 use super::schema::{Kind, Type, field};
 use super::{Error, Resources, Scim, parse_stored, with_times};
 use lockstep_chat::{
-    ChangePeople, Listing, PeopleRefusal, Person, PersonChange, ReadListings, Refusal, Source, UserName,
+    ChangePeople, Listing, PeopleRefusal, Person, PersonChange, ReadListingPage, ReadListings, Refusal, Source,
+    UserName,
 };
 use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::provisioning::{self, label, wished_handle};
@@ -160,6 +161,12 @@ impl Resources for Users {
         };
 
         Ok(all.iter().map(|listing| resource(scim, listing)).collect())
+    }
+
+    async fn page_of_all(scim: &Scim<'_>) -> Result<Option<(Vec<Value>, usize)>, Error> {
+        let read = ReadListingPage { source: Source::Scim, skip: scim.query.start - 1, limit: scim.query.count as u32 };
+        let page = provisioning::listing_page(scim.service, read).await?;
+        Ok(page.map(|page| (page.listings.iter().map(|listing| resource(scim, listing)).collect(), page.total)))
     }
 
     async fn get(scim: &Scim<'_>, id: &str) -> Result<Value, Error> {

@@ -5,7 +5,7 @@
 use crate::accounts::Record;
 use crate::table::kv::{ReadKv, Result, Table, WriteBatch};
 use crate::table::overlay::{decode, encode};
-use crate::table::stamps::{GROUPS, GUESTS, Part, Stamps};
+use crate::table::stamps::{GROUPS, GUESTS, LISTINGS, Part, Stamps};
 
 /// Runs before `kv` gets the batch. No snapshot may be taken between the two.
 pub fn stamp(stamps: &Stamps, kv: &dyn ReadKv, batch: &WriteBatch) -> Result<()> {
@@ -63,6 +63,7 @@ impl Stamper<'_> {
             [b'd' | b'C', b'+' | b'-', 0, names @ ..]
             | [b'c' | b'd' | b'h' | b'l', names @ ..]
             | [b'G', b'r', 0, names @ ..] => self.head(names),
+            [b'u', names @ ..] => self.set(Part::Stars, later_names(names)),
             [b'L', names @ ..] => self.set(Part::Positions, names),
             [b'M', names @ ..] | [b'N', b'm', 0, names @ ..] => self.mention(names),
             [b'N', b'a', 0, names @ ..] => self.call(names),
@@ -119,6 +120,8 @@ impl Stamper<'_> {
             self.access(names);
         } else if words.starts_with(b"group\0g\0") {
             self.set(Part::Team, GROUPS.as_bytes());
+        } else if words.starts_with(b"listed\0p\0") {
+            self.set(Part::Team, LISTINGS.as_bytes());
         }
     }
 }

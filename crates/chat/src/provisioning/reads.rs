@@ -6,9 +6,11 @@ use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::family::Family;
 use crate::table::keys::{self, compose, under};
-use crate::table::kv::{Direction, Result};
+use crate::table::kv::{Direction, KeyRange, Result};
+use crate::table::memo::{self, Fact};
 use crate::table::overlay::{Overlay, decode};
 use crate::table::scan;
+use crate::table::stamps::LISTINGS;
 use crate::types::model::PAGE_MAX;
 use crate::types::names::UserName;
 use crate::types::people::Source;
@@ -24,6 +26,10 @@ pub enum ReadListings {
     WithLogin(Source, String),
     /// A page of those who share this id with its first holder, by user. That one may have gone.
     Sharing(Source, String, Option<UserName>),
+}
+
+fn listings_after(after: Option<&UserName>) -> KeyRange {
+    under(&compose(Family::Listing, &["p"], None), after.map(keys::listing))
 }
 
 fn sharers(store: &Overlay<'_>, prefix: &[u8], after: Option<&UserName>) -> Result<Vec<Listing>> {
@@ -49,7 +55,7 @@ impl Read for ReadListings {
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
         let user = match self {
             Self::After(after) => {
-                let range = under(&compose(Family::Listing, &["p"], None), after.as_ref().map(keys::listing));
+                let range = listings_after(after.as_ref());
                 return Ok(scan::page(store.kv(), &range, (PAGE_MAX, Direction::Forward), |key, value| {
                     decode(key, value)
                 })?
@@ -63,5 +69,47 @@ impl Read for ReadListings {
             Self::WithLogin(source, login) => store.read(&login_key(*source, login))?,
         };
         Ok(Vec::from_iter(user.map(|user| find(store, &user)).transpose()?.flatten()))
+    }
+}
+
+/// The listings of a source by user, from a position on, as SCIM asks for them.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadListingPage {
+    pub source: Source,
+    pub skip: usize,
+    pub limit: u32,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListingPage {
+    pub listings: Vec<Listing>,
+    /// Of the source.
+    pub total: usize,
+}
+
+impl Read for ReadListingPage {
+    type Output = ListingPage;
+
+    const COST: Cost = Cost::Scan;
+
+    fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
+        Some(Right::Operator)
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<ListingPage, Failure> {
+        let name = format!("{LISTINGS}\0{}", self.source.name());
+        let users: Vec<UserName> = memo::recall(store.memo(), (Fact::Listed, name.as_str()), || {
+            let user_of = |key: &[u8], value: &[u8]| {
+                decode(key, value).map(|listing: Listing| (listing.source == self.source).then_some(listing.user))
+            };
+            scan::all(store.kv(), &listings_after(None), user_of).map(|all| all.into_iter().flatten().collect())
+        })?;
+
+        let wanted =
+            Vec::from_iter(users.iter().skip(self.skip).take(self.limit.min(PAGE_MAX) as usize).map(keys::listing));
+        Ok(ListingPage {
+            listings: scan::each(store.kv(), &wanted)?.into_iter().flatten().collect(),
+            total: users.len(),
+        })
     }
 }

@@ -162,6 +162,3 @@ impl Read for ReadPageUnlessKnown {
         Ok(ConditionalPage::Changed(page))
     }
 }
-
-#[cfg(test)]
-mod tests;

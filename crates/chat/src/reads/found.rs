@@ -52,6 +52,7 @@ use crate::passkeys::PasskeyState;
 use crate::polls::reads::VoterPage;
 use crate::previews::PostWork;
 use crate::provisioning::Listing;
+use crate::provisioning::reads::ListingPage;
 use crate::provisioning::withheld::WithheldAccess;
 use crate::push::{Device, OwnedDevice, PushKey};
 use crate::request::read::{Annotated, Reader, Selection};
@@ -254,6 +255,7 @@ found! {
     Pauses(Vec<Pause>) as plain,
     /// The caller has this page already.
     Unchanged(),
+    ListingPage(ListingPage) as plain,
 }
 
 impl Found {

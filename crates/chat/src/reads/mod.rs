@@ -352,6 +352,7 @@ reads! {
     ProviderUsers(ReadProviderUsers) since 14 unsimulated,
     Pauses(ReadPauses) since 14 unsimulated,
     PageUnlessKnown(ReadPageUnlessKnown) since 14 unsimulated,
+    ListingPage(ReadListingPage) since 14 unsimulated,
 }
 
 impl Query {
@@ -517,3 +518,5 @@ impl ReadKv for Empty {
 
 #[cfg(test)]
 mod tests;
+#[cfg(test)]
+mod work_tests;

@@ -5,6 +5,7 @@ use crate::request::read::{Cost, Read, Reader, Selection};
 use crate::table::failure::Failure;
 use crate::table::keys;
 use crate::table::kv::{Direction, Result, Table};
+use crate::table::memo::{self, Fact};
 use crate::table::overlay::Overlay;
 use crate::table::scan::{self, stop_if};
 use crate::types::model::{PAGE_MAX, Page};
@@ -63,15 +64,25 @@ impl Read for ReadStarsOf {
     }
 }
 
-/// There is no index for this read. The scan visits each channel that has stars, and looks up the user's stars there.
-/// This costs two seeks for each such channel, regardless of its messages and of other users' stars.
+/// No index lists them, so this costs two seeks for each channel in which anybody has a star. The memo keeps the result.
+fn channels_with_stars_of(store: &Overlay<'_>, user: &UserName) -> Result<Vec<ChannelName>> {
+    memo::recall(store.memo(), (Fact::StarredIn, user), || {
+        let (mut found, mut rest) = (Vec::new(), keys::user_stars(None));
+        let all = Page { limit: 1, before: None, after: None, ascending: false };
+        let channel_of = |key: &[u8], _: &[u8]| keys::channel_of_user_star(key);
+        while let Some(channel) = scan::first(store.kv(), &rest, Direction::Forward, channel_of)? {
+            rest = keys::user_stars(Some(&channel));
+            let own = keys::user_starred(&channel, user, &all);
+            found.extend(scan::first(store.kv(), &own, Direction::Forward, channel_of)?);
+        }
+        Ok(found)
+    })
+}
+
 fn starred_by(store: &Overlay<'_>, reader: Reader<'_>, user: &UserName, page: &Page) -> Result<Selection> {
     let limit = page.limit.clamp(1, PAGE_MAX) as usize;
     let mut chosen = BTreeMap::new();
-    let mut rest = keys::user_stars(None);
-    let channel_of = |key: &[u8], _: &[u8]| keys::channel_of_user_star(key);
-    while let Some(channel) = scan::first(store.kv(), &rest, Direction::Forward, channel_of)? {
-        rest = keys::user_stars(Some(&channel));
+    for channel in channels_with_stars_of(store, user)? {
         if !reader.may_see(store, &channel)? {
             continue;
         }

@@ -49,6 +49,10 @@ pub(crate) enum Fact {
     HasLaterMarks,
     Groups,
     Guests,
+    /// The conversations in which a user has a star.
+    StarredIn,
+    /// The people whom a source lists. Its name is `LISTINGS`, a zero byte, and the source.
+    Listed,
     /// Its name is a conversation, a zero byte, and the query (`reads/conditional.rs`).
     PageHash,
 }
@@ -60,6 +64,7 @@ impl Fact {
             Self::NewestShown | Self::LastPostTime => Part::Activity,
             Self::NewestCall => Part::Calls,
             Self::PageHash => Part::Pages,
+            Self::StarredIn => Part::Stars,
             Self::MemberCount => Part::Members,
             Self::Reach | Self::Joined | Self::JoinedGroups | Self::Closings => Part::Access,
             Self::HasLaterMarks => Part::Saved,
@@ -67,7 +72,7 @@ impl Fact {
             Self::Watching | Self::Choices | Self::NewestDone | Self::NewestPending | Self::NewestReminded => {
                 Part::Marks
             }
-            Self::Groups | Self::Guests | Self::ReadAhead => Part::Team,
+            Self::Groups | Self::Guests | Self::Listed | Self::ReadAhead => Part::Team,
         }
     }
 

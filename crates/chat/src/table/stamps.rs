@@ -14,6 +14,7 @@ pub const SLOTS: usize = 1 << 18;
 /// The names of `Part::Team`.
 pub(crate) const GROUPS: &str = "groups";
 pub(crate) const GUESTS: &str = "guests";
+pub(crate) const LISTINGS: &str = "listings";
 
 /// A kind of data of one name. Each kind has its own table, so that posts do not make rare changes seem frequent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,6 +35,8 @@ pub(crate) enum Part {
     Marks,
     /// A user's saved messages and reminders.
     Saved,
+    /// A user's stars.
+    Stars,
     /// The mentions of a user or a group. `Access` stamps it, too.
     Mentions,
     /// A user's conversations, closings, groups and reach.

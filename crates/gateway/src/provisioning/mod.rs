@@ -9,8 +9,8 @@ use crate::error::ServiceError;
 use crate::service::groups::GroupEditor;
 use crate::service::{ClientService, operator};
 use lockstep_chat::{
-    ChangePeople, Group, GroupChange, GroupOrigin, LABEL_CHARS_MAX, Label, Listing, NewGroup, PEOPLE_STEP_MAX,
-    PersonChange, ReadGroups, ReadListings, Source, UserName,
+    By, ChangePeople, Group, GroupChange, GroupOrigin, LABEL_CHARS_MAX, Label, Listing, ListingPage, NewGroup,
+    PEOPLE_STEP_MAX, PersonChange, ReadGroups, ReadListingPage, ReadListings, Source, UserName,
 };
 use lockstep_parse::names;
 
@@ -35,6 +35,11 @@ pub fn new_group(source: Source, id: String, name: &str) -> NewGroup {
 /// All listings of a source, by user.
 pub async fn listings(service: &ClientService, source: Source) -> Result<Vec<Listing>, ServiceError> {
     all_pages(source, async |after| service.read_as_operator(ReadListings::After(after)).await).await
+}
+
+/// `None` if the cluster does not know this read yet.
+pub async fn listing_page(service: &ClientService, read: ReadListingPage) -> Result<Option<ListingPage>, ServiceError> {
+    service.fetch_if_known(By { caller: operator::caller(), read }).await?.map(|reading| reading.answer()).transpose()
 }
 
 /// All listings that have or share this id.
