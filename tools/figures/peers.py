@@ -9,6 +9,7 @@ from .processes import BUILD_SECONDS, install, output
 from .run import ROOT, Failure, Run, say
 
 PEERS = ROOT / "tools/benches/peers"
+COMPARE_SECONDS = 3600
 SYSTEMS = {
     "lockstep": "**Lockstep**",
     "unkept": "**Lockstep**, no page kept",
@@ -66,7 +67,8 @@ def _compare(run: Run, *arguments: object) -> list[Any]:
     places = ["--manifest-path", PEERS / "load/Cargo.toml", "--target-dir", ROOT / "target/peers"]
     output("cargo", "build", "--quiet", "--release", "--locked", *places, limit_s=BUILD_SECONDS)
 
-    return [json.loads(line) for line in output(PEERS / "run.sh", run.program, run.folder, *arguments).splitlines()]
+    lines = output(PEERS / "run.sh", run.program, run.folder, *arguments, limit_s=COMPARE_SECONDS).splitlines()
+    return [json.loads(line) for line in lines]
 
 
 def _by_system(figures: list[Any]) -> dict[str, list[Any]]:
