@@ -34,7 +34,7 @@ use zip::write::SimpleFileOptions;
 /// from its `ts`, not from the file name.
 const DAY_BYTES_MAX: usize = 8 << 20;
 /// The usual level 6 takes twice the time.
-const DAY_LEVEL: i64 = 3;
+const DAY_LEVEL: i64 = 2;
 
 /// Why an archive could not be written.
 #[derive(Debug, thiserror::Error)]
