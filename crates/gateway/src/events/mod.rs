@@ -1,8 +1,8 @@
 //! The events of a gateway: one feed from a data node, kept in one buffer for all clients (S6).
 //!
 //! - The gateway follows the feed from the first subscription until 60 s after the last one ends.
-//! - Clients with new events are woken together, at most every 20 ms, so a client gets several events in one write.
-//!   While the thread is busy, the pause grows to 100 ms. A large audience is woken in turns with other work.
+//! - A client gets events at most every 20 ms, so a busy one gets several in one write. While the thread is busy, the
+//!   whole feed pauses for up to 100 ms. A large audience is woken in turns with other work.
 //! - The primary authorizes each client. After a change of its account, the client is authorized again before it gets
 //!   later events.
 //! - A client is only a position in the buffer, so a slow client costs no memory. A client that falls behind the buffer
@@ -14,6 +14,7 @@ mod access_end;
 mod edits;
 mod fanout;
 mod frame;
+mod known_people;
 mod scope;
 mod subscription;
 
@@ -29,6 +30,7 @@ use crate::service::Caller;
 use crate::service::{BROKEN_PEER, ClientService};
 use edits::Edits;
 use fanout::{Fanout, StreamId};
+use known_people::PeopleLists;
 use lockstep_actors::gateway::{ClientRequest, GatewayHandle};
 use lockstep_chat::{PersonalList, Proof, ReadAccess, ReadVisibility, TypedRead, UserName};
 use lockstep_protocol::feed::{Buffer, BufferLimits, Change, Consumer, Feed, Follower, Heard, Position};
@@ -50,8 +52,8 @@ const RETRY: Duration = Duration::from_millis(50);
 /// The pause of an access check doubles up to this time.
 const RETRY_MAX: Duration = Duration::from_secs(2);
 const FETCHES_MAX: usize = 4;
-/// The shortest pause between two deliveries of events. The pause grows to `PAUSE_MAX` while the thread is busy.
-const PAUSE_MIN: Duration = Duration::from_millis(20);
+/// The shortest pause between two requests for the feed. The pause grows to `PAUSE_MAX` while the thread is busy.
+const PAUSE_MIN: Duration = Duration::from_millis(3);
 const PAUSE_MAX: Duration = Duration::from_millis(100);
 /// How long the feed is followed without a client.
 const IDLE_MAX: Duration = Duration::from_secs(60);
@@ -78,6 +80,7 @@ pub(crate) struct Shared {
     slots: Slots,
     /// The reads of clients that are behind the buffer. Each takes a thread of a data node.
     fetches: Semaphore,
+    people_lists: PeopleLists,
 }
 
 struct State {
@@ -118,6 +121,7 @@ impl Events {
             begun,
             slots: Slots::new(streams_max),
             fetches: Semaphore::new(FETCHES_MAX),
+            people_lists: PeopleLists::default(),
         };
         Self(Arc::new(shared))
     }
@@ -236,7 +240,7 @@ impl Shared {
         }
         let user = headers::user(caller.user.as_deref())?;
         let (visibility, as_of) = self.ask(caller.asks_as(&user, ReadVisibility), entry).await?;
-        Ok(Joined::new(user, *visibility, as_of))
+        Ok(Joined::new(user, *visibility, as_of, &self.people_lists))
     }
 
     /// Queries the primary until its answer includes `entry`. A replica may report an entry just before the primary

@@ -1,6 +1,7 @@
 //! Decides which events one stream gets: those that its client wants, and may see.
 
 use super::fanout::{Topic, former_guest, members_of, person_to_name};
+use super::known_people::{KnownPeople, PeopleLists};
 use super::{Frame, StreamItem};
 use lockstep_chat::{ChannelName, Reach, UserName, Visibility};
 use lockstep_protocol::feed::{ACCOUNTS, Change, Consumer, FeedEvent, Memberships, Subject};
@@ -30,7 +31,7 @@ pub(super) struct Joined {
     is_limited: bool,
     groups: Vec<UserName>,
     /// The people whom a guest knows.
-    people: Option<BTreeSet<UserName>>,
+    people: Option<KnownPeople>,
     as_of: Index,
 }
 
@@ -39,7 +40,9 @@ impl Joined {
         user: UserName,
         Visibility { reach, channels, groups, people }: Visibility,
         as_of: Index,
+        lists: &PeopleLists,
     ) -> Self {
+        let people = people.map(|people| lists.share(people));
         let public = channels.iter().filter(|channel| !channel.is_private()).cloned().collect();
         let is_limited = reach != Reach::Team;
         let private = match is_limited {
@@ -169,7 +172,7 @@ impl Scope {
 
     pub(super) fn forget(&mut self, user: &UserName) {
         if let Some(people) = &mut self.joined.people {
-            people.remove(user);
+            people.set(user, false);
         }
     }
 
@@ -229,7 +232,7 @@ impl Scope {
         if let (Some(people), Change::MemberAdded { member, .. }) = (&mut self.joined.people, change)
             && one.id.index > self.joined.as_of
         {
-            people.insert(member.clone());
+            people.set(member, true);
         }
         // The fanout's filter is not enough: merged ranges include other events, and fetched pages bypass the fanout.
         if person_to_name(one).is_some_and(|user| !self.former_guests.remove(user) && !self.wants_profile(user)) {
@@ -275,7 +278,8 @@ mod tests {
         let is_named = |reach, other: &str| {
             let channels = vec![channel("shared"), channel(other)];
             let visibility = Visibility { reach, channels, ..Visibility::default() };
-            let joined = Joined::new(UserName::new("eve").expect("a name"), visibility, Index(1));
+            let joined =
+                Joined::new(UserName::new("eve").expect("a name"), visibility, Index(1), &PeopleLists::default());
             let item = Scope::new(Wanted::default(), joined).pass(&forward()).expect("an event");
             item.message().contains("sale")
         };

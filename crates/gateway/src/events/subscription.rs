@@ -31,6 +31,8 @@ use tokio::time::{Sleep, sleep, sleep_until};
 
 /// After about this time without an event, the client gets its position as a keep-alive.
 const QUIET_MAX: Duration = Duration::from_secs(4);
+/// The shortest time between two deliveries to a client that has caught up. Each costs a system call.
+const DELIVERY_PAUSE: Duration = Duration::from_millis(20);
 /// Keep-alives that are due within one slot of this length share one wake-up of the thread.
 const KEEP_ALIVE_SLOT_US: u32 = 20_000;
 /// The most events that one `take` passes on from the buffer. A page from a data node is passed on whole.
@@ -92,6 +94,7 @@ pub struct Subscription {
     access_end: AccessEnd,
     news: watch::Receiver<()>,
     is_idle: bool,
+    paused_until: Option<Instant>,
     /// Putting off a timer is one atomic write. Letting it fire in vain would wake the task.
     keep_alive: Pin<Box<Sleep>>,
     leaves_at: Option<Instant>,
@@ -137,6 +140,7 @@ impl Subscription {
             is_fetch_outdated: false,
             news,
             is_idle: false,
+            paused_until: None,
             keep_alive: Box::pin(sleep(QUIET_MAX)),
             leaves_at: None,
             people_claim: claim.budget().claim(0),
@@ -229,6 +233,9 @@ impl Subscription {
                 return;
             }
 
+            if let Some(until) = self.paused_until.filter(|until| Instant::now() < *until) {
+                sleep_until(until.into()).await;
+            }
             self.news.mark_unchanged();
             if self.access_end.has_come() {
                 return;
@@ -258,7 +265,10 @@ impl Subscription {
             let mut now = Instant::now();
             let blocked = if self.fetch.is_some() { Blocked::BehindBuffer } else { self.take(items, now) };
             match blocked {
-                Blocked::CaughtUp => self.is_idle = true,
+                Blocked::CaughtUp => {
+                    self.is_idle = true;
+                    self.paused_until = (!items.is_empty()).then(|| now + DELIVERY_PAUSE);
+                }
                 Blocked::BehindBuffer => {
                     self.read(items).await;
                     now = Instant::now();
