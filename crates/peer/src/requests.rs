@@ -30,8 +30,8 @@ use lockstep_actors::gateway::{
     SignalPage, Unanswered, Upkeep,
 };
 use lockstep_chat::{
-    CHANNEL_BYTES_MAX, Cost, EXTRAS_BYTES_MAX, FILES_MAX, NAMES_BYTES_MAX, PAGE_BYTES_MAX, Query, STARS_MAX,
-    TEXT_CHARS_MAX, USER_BYTES_MAX, USERS_BYTES_MAX,
+    CHANGED_PAGE_BYTES_MAX, CHANNEL_BYTES_MAX, Cost, EXTRAS_BYTES_MAX, FILES_MAX, NAMES_BYTES_MAX, PAGE_BYTES_MAX,
+    Query, STARS_MAX, TEXT_CHARS_MAX, USER_BYTES_MAX, USERS_BYTES_MAX,
 };
 use lockstep_protocol::backup::{Copied, CopyFrom};
 use lockstep_protocol::change::Change;
@@ -81,6 +81,7 @@ const _: () = assert!(
     BATCH_PAGES_MAX * (PAGE_ANSWER_BYTES_MAX + MESSAGE_BYTES_MAX) + BATCH_REQUESTS_MAX * MESSAGE_BYTES_MAX
         < crate::server::BODY_BYTES_MAX
 );
+const _: () = assert!(CHANGED_PAGE_BYTES_MAX < MESSAGE_BYTES_MAX);
 
 /// Replaces `BATCH_PAGES_MAX` for the starts of streams. Their answers have only names.
 const BATCH_STREAMS_MAX: usize = 32;
@@ -144,6 +145,11 @@ impl Lane {
     fn pages_max(self) -> usize {
         if self == Self::Streams { BATCH_STREAMS_MAX } else { BATCH_PAGES_MAX }
     }
+}
+
+/// The check of a kept page returns no more than a message does.
+fn may_return_page(call: &ClientRequest) -> bool {
+    matches!(call, ClientRequest::Read(query) if query.is_page() && !matches!(query.split().1, Query::PageUnlessKnown(_)))
 }
 
 /// The queue of one lane to one node.
@@ -511,7 +517,7 @@ impl RequestQueue {
                 continue;
             }
             bytes += text_bytes(&next.call);
-            pages += usize::from(matches!(&next.call, ClientRequest::Read(query) if query.is_page()));
+            pages += usize::from(may_return_page(&next.call));
             request.known = request.known.min(next.known);
             request.calls.push(next.call);
             replies.push(next.reply);

@@ -7,9 +7,9 @@ use lockstep_chat::table::kv::{Assisted, WriteBatch};
 use lockstep_chat::table::memo::{self, Memo};
 use lockstep_chat::table::stamps::Stamps;
 use lockstep_chat::{
-    Caller, ChannelName, Extent, FoundGroup, OwnConversation, Page, Profile, Proof, ReadAccess, ReadChanges,
-    ReadChannelFacts, ReadJoined, ReadKv, ReadStarsOf, ReadSummary, ReadVisibility, Since, Summary, Timestamp,
-    TypedRead, Unread, UserName, changes,
+    Caller, ChannelName, Extent, FindChannels, FindUsers, FoundGroup, Label, OwnConversation, Page, Profile, Proof,
+    ReadAccess, ReadChanges, ReadChannelFacts, ReadJoined, ReadKv, ReadStarsOf, ReadSummary, ReadVisibility, Since,
+    Summary, Timestamp, TypedRead, Unread, UserFilter, UserName, Window, changes,
 };
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -163,6 +163,13 @@ fn compare_with_reads(whole: &Shown, (plain, assisted): (&dyn ReadKv, &Assisted<
     let stars =
         ReadStarsOf { user: user.clone(), page: Page { limit: 30, before: None, after: None, ascending: false } };
     assert_eq!(read(assisted, user, stars.clone()), read(plain, user, stars), "{place}");
+
+    let window = Window { skip: 0, limit: 10 };
+    let people = FindUsers { words: None, names: None, filter: UserFilter::Active, channel: None, window };
+    assert_eq!(read(assisted, user, people.clone()), read(plain, user, people), "{place}");
+    let channels =
+        FindChannels { words: Label::new("e").ok(), names: None, is_archived: Some(false), user: user.clone(), window };
+    assert_eq!(read(assisted, user, channels.clone()), read(plain, user, channels), "{place}");
 
     let facts = ReadChannelFacts { channels: whole.conversations.keys().cloned().collect() };
     assert_eq!(read(assisted, user, facts.clone()), read(plain, user, facts), "{place}");

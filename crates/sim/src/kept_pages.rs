@@ -42,6 +42,7 @@ impl KeptPages {
         match read(assisted, user, ReadPageUnlessKnown { query: query.clone().into(), known: PageHash::of(kept) }) {
             ConditionalPage::Unchanged => self.uses += 1,
             ConditionalPage::Changed(page) => *kept = page,
+            ConditionalPage::TooLarge => *kept = fresh.clone(),
         }
         assert_eq!(*kept, fresh, "{place}: the kept page of {query:?} is out of date");
     }

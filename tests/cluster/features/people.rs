@@ -202,11 +202,16 @@ fn scim_adopts_a_person_by_the_address_and_ends_their_access() {
     let token = scim_token(&cluster);
     let (scim, admin) = (Person(&cluster, &token), Person(&cluster, &tokens["admin"]));
     assert_eq!(admin.asks("GET", "/scim/v2/Users", &Value::Null).status, 401);
-    let robert = json!({ "userName": "Bob@example.org", "externalId": "7", "displayName": "Robert", "active": true });
+    let robert = json!({ "userName": "Bob@example.org", "externalId": "7", "displayName": "Robert", "active": true,
+        "emails": [{ "type": "work", "value": "Bob@example.org" }, { "type": "home", "value": "Rob@home.example" }] });
     assert_eq!(scim.does("POST", "/scim/v2/Users", &robert)["id"], "bob");
     assert_eq!(scim.asks("POST", "/scim/v2/Users", &robert).json["scimType"], "uniqueness");
     let found = scim.does("GET", "/scim/v2/Users?filter=userName+eq+%22bob@example.org%22", &Value::Null);
     assert_eq!(found["totalResults"], 1);
+    for (kind, total) in [("home", 1), ("work", 0)] {
+        let path = format!("/scim/v2/Users?filter=emails%5Btype+eq+%22{kind}%22%5D.value+eq+%22rob@HOME.example%22");
+        assert_eq!(scim.does("GET", &path, &Value::Null)["totalResults"], total, "{kind}");
+    }
     for (page, resources) in
         [("startIndex=1", &found["Resources"]), ("startIndex=2", &json!([])), ("count=0", &json!([]))]
     {
@@ -220,7 +225,12 @@ fn scim_adopts_a_person_by_the_address_and_ends_their_access() {
     assert_eq!(admin.asks("PATCH", "/v1/groups/sales-team", &json!({ "add": ["ada"] })).code(), "managed_by_directory");
     let remove = json!({ "Operations": [{ "op": "Remove", "path": "members", "value": [{ "value": "bob" }] }] });
     let path = format!("/scim/v2/Groups/{}", group["id"].as_str().expect("an id"));
-    assert_eq!(scim.does("PATCH", &path, &remove)["members"], Value::Null);
+    assert_eq!(scim.asks("PATCH", &path, &remove).status, 204);
+    assert_eq!(scim.does("GET", &path, &Value::Null)["members"], Value::Null);
+    let add = json!({ "Operations": [{ "op": "Add", "path": "members", "value": [{ "value": "bob" }, { "value": "ada" }] }] });
+    assert_eq!(scim.asks("PATCH", &path, &add).status, 204);
+    assert_eq!(scim.does("GET", &path, &Value::Null)["members"].as_array().map(Vec::len), Some(1));
+    assert_eq!(scim.does("PATCH", &format!("{path}?attributes=members"), &remove)["members"], Value::Null);
     let members = vec![json!({ "value": "bob" }); 10_000];
     let large = scim.asks("POST", "/scim/v2/Groups", &json!({ "displayName": "All", "members": members }));
     assert!(large.status == 400 && large.json.to_string().contains("at most 5,000 objects"), "{large:?}");

@@ -1,7 +1,7 @@
 //! A primary without replication: the real store on a disk in memory, with counters for its reads and its calls.
 //!
-//! Each write is one entry. As in a data node, long queries have one memo, the gateways' feeds have another, and the rest
-//! has none. The engine's cache of hot rows would lie below the counters.
+//! Each write is one entry. Long queries have one memo, and the gateways' feeds have another. Short queries are counted
+//! without theirs. The engine's cache of hot rows would lie below the counters.
 
 use super::figures::Counts;
 use crate::api::cluster::view_7;

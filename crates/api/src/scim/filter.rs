@@ -148,7 +148,10 @@ impl Filter {
                 (path.eq_ignore_ascii_case(wanted) && operator == "eq").then_some(value)
             }
             Self::And(one, other) => one.requires(wanted).or_else(|| other.requires(wanted)),
-            Self::Within(..) | Self::Or(..) | Self::Not(_) => None,
+            Self::Within(path, inner) => {
+                inner.requires(wanted.split_once('.').filter(|(list, _)| list.eq_ignore_ascii_case(path))?.1)
+            }
+            Self::Or(..) | Self::Not(_) => None,
         }
     }
 

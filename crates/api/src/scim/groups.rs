@@ -7,7 +7,7 @@ use lockstep_chat::{AddGroup, Group, GroupChange, ReadGroups, ReadListings, Sour
 use lockstep_gateway::headers::fresh_key;
 use lockstep_gateway::provisioning::{self, editor, label, new_group};
 use serde_json::{Value, json};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Reads that run together share their round trip.
 const READS_AT_ONCE: usize = 32;
@@ -50,13 +50,29 @@ async fn take_members(
     let named = listed.as_array().into_iter().flatten().filter_map(|one| UserName::new(one["value"].as_str()?).ok());
     let (known, new): (Vec<_>, Vec<_>) = named.partition(|user| present.binary_search(user).is_ok());
 
-    let mut members = BTreeSet::from_iter(known);
-    for users in new.chunks(READS_AT_ONCE) {
+    Ok(known.into_iter().chain(listed_users(scim, &new).await?).collect())
+}
+
+/// Those of these users whom the directory lists.
+async fn listed_users(scim: &Scim<'_>, users: &[UserName]) -> Result<Vec<UserName>, Error> {
+    let mut listed = Vec::new();
+    for users in users.chunks(READS_AT_ONCE) {
         let reads = users.iter().map(|user| scim.service.read_as_operator(ReadListings::OfUser(user.clone())));
         let listings = try_join_all(reads).await?.into_iter().flatten();
-        members.extend(listings.filter(|one| one.source == Source::Scim).map(|one| one.user));
+        listed.extend(listings.filter(|one| one.source == Source::Scim).map(|one| one.user));
     }
-    Ok(members)
+    Ok(listed)
+}
+
+/// Reads no other member, because a group may have the whole team. `named` says who is a member afterwards.
+pub(super) async fn change_members(scim: &Scim<'_>, id: &str, named: BTreeMap<String, bool>) -> Result<(), Error> {
+    let group = find(scim, id).await?;
+    let editor = editor(scim.service, &group);
+    let users =
+        |is_member| Vec::from_iter(named.iter().filter(|one| *one.1 == is_member).flat_map(|one| UserName::new(one.0)));
+
+    editor.change(GroupChange::Leave(users(false))).await?;
+    Ok(editor.change(GroupChange::Join(listed_users(scim, &users(true)).await?)).await?)
 }
 
 fn name(resource: &Value) -> &str {

@@ -4,7 +4,7 @@ use super::Error;
 use super::filter::Filter;
 use super::schema::{Attribute, Kind, Type, field, find, without_urn};
 use serde_json::{Value, json};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Each operation may look at all members of a group.
 const OPERATIONS_MAX: usize = 1_000;
@@ -14,6 +14,17 @@ enum Verb {
     Add,
     Replace,
     Remove,
+}
+
+impl Verb {
+    fn of(operation: &Value) -> Result<Self, Error> {
+        match field(operation, "op").as_str().unwrap_or_default().to_ascii_lowercase().as_str() {
+            "add" => Ok(Self::Add),
+            "replace" => Ok(Self::Replace),
+            "remove" => Ok(Self::Remove),
+            _ => Err(Error::bad("invalidSyntax", "`op` is one of add, replace and remove")),
+        }
+    }
 }
 
 /// Such as `emails[type eq "work"].value`.
@@ -110,12 +121,7 @@ fn change_list(list: &mut Value, verb: Verb, mut given: Value, has_no_value: boo
 }
 
 fn apply_one(kind: Kind, resource: &mut Value, operation: &Value) -> Result<(), Error> {
-    let verb = match field(operation, "op").as_str().unwrap_or_default().to_ascii_lowercase().as_str() {
-        "add" => Verb::Add,
-        "replace" => Verb::Replace,
-        "remove" => Verb::Remove,
-        _ => return Err(Error::bad("invalidSyntax", "`op` is one of add, replace and remove")),
-    };
+    let verb = Verb::of(operation)?;
     let value = field(operation, "value");
     let targets = match (field(operation, "path").as_str().filter(|path| !path.is_empty()), value.as_object()) {
         (Some(path), _) => vec![(path, value)],
@@ -133,12 +139,38 @@ fn apply_one(kind: Kind, resource: &mut Value, operation: &Value) -> Result<(), 
     Ok(())
 }
 
-pub(super) fn apply(kind: Kind, mut resource: Value, request: &Value) -> Result<Value, Error> {
+fn operations(request: &Value) -> Result<&Vec<Value>, Error> {
     let operations = field(request, "Operations").as_array().filter(|all| all.len() <= OPERATIONS_MAX);
-    let operations =
-        operations.ok_or_else(|| Error::bad("invalidSyntax", "`Operations` must be a list of at most 1,000"))?;
-    operations.iter().try_for_each(|operation| apply_one(kind, &mut resource, operation))?;
+    operations.ok_or_else(|| Error::bad("invalidSyntax", "`Operations` must be a list of at most 1,000"))
+}
+
+pub(super) fn apply(kind: Kind, mut resource: Value, request: &Value) -> Result<Value, Error> {
+    operations(request)?.iter().try_for_each(|operation| apply_one(kind, &mut resource, operation))?;
     Ok(resource)
+}
+
+/// Whether each named user is a member afterwards, if the request only adds and removes members of a group by their ids.
+pub(super) fn named_members(request: &Value) -> Option<BTreeMap<String, bool>> {
+    let mut named = BTreeMap::new();
+    for operation in operations(request).ok()? {
+        let (verb, value) = (Verb::of(operation).ok()?, field(operation, "value"));
+        let path = Path::parse(Kind::Group, field(operation, "path").as_str()?).ok()??;
+        let Path { attribute: ("members", list), filter, part: None } = path else { return None };
+
+        match (verb, filter) {
+            (Verb::Add | Verb::Remove, None) if !value.is_null() => {
+                let items = take_items(&mut list.normalize("members", value).ok()?);
+                let ids = items.iter().filter_map(|item| item["value"].as_str());
+                named.extend(ids.map(|id| (id.to_owned(), verb == Verb::Add)));
+            }
+            (Verb::Remove, Some(filter @ Filter::Test(..))) => {
+                let id = filter.requires("value")?.as_str()?;
+                named.extend([(id.to_owned(), false), (id.to_lowercase(), false)]); // A filter ignores case.
+            }
+            _ => return None,
+        }
+    }
+    Some(named)
 }
 
 /// The last value that a request gives to this attribute, even if its other operations are invalid.
@@ -182,6 +214,26 @@ mod tests {
             patched(Kind::User, &ada, json!([{ "op": "replace", "value": { "active": false } }]))["active"],
             false
         );
+    }
+
+    #[test]
+    fn only_a_request_that_names_each_member_needs_no_list_of_members() {
+        let named = |operations: Value| named_members(&json!({ "Operations": operations })).map(|named| json!(named));
+        let changes = json!([
+            { "op": "Add", "path": "members", "value": [{ "value": "a" }, { "value": "b" }] },
+            { "op": "Remove", "path": "members", "value": [{ "value": "c" }] },
+            { "op": "remove", "path": "members[value eq \"b\"]" },
+        ]);
+        assert_eq!(named(changes), Some(json!({ "a": true, "b": false, "c": false })));
+
+        for operation in [
+            json!({ "op": "remove", "path": "members" }),
+            json!({ "op": "remove", "path": "members[value sw \"b\"]" }),
+            json!({ "op": "replace", "path": "members", "value": [{ "value": "a" }] }),
+            json!({ "op": "add", "path": "displayName", "value": "G" }),
+        ] {
+            assert_eq!(named(json!([operation])), None, "{operation}");
+        }
     }
 
     #[test]

@@ -156,6 +156,8 @@ impl Resources for Users {
             Vec::from_iter(read(scim, ReadListings::WithLogin(Source::Scim, login)).await?)
         } else if let Some(id) = scim.query.requires("externalId").filter(|id| !id.is_empty()) {
             provisioning::listings_with_id(scim.service, Source::Scim, &id).await?
+        } else if let Some(address) = scim.query.requires("emails.value").or_else(|| scim.query.requires("emails")) {
+            provisioning::listings_with_address(scim.service, Source::Scim, &address).await?
         } else {
             provisioning::listings(scim.service, Source::Scim).await?
         };

@@ -7,7 +7,9 @@ use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::kv::{Direction, Result};
+use crate::table::memo::{self, Fact};
 use crate::table::overlay::{Overlay, decode};
+use crate::table::stamps::ALERTS;
 use crate::table::{keys, scan};
 use crate::types::alerts::{Alert, AlertCard, TimelineEntry};
 use crate::types::ids::{AlertId, SourceId, TeamId};
@@ -68,6 +70,16 @@ impl AlertPage {
     }
 }
 
+/// The numbers of open, firing and unanswered alerts in a section.
+fn counts(store: &Overlay<'_>, section: &[u8]) -> Result<[u32; 3]> {
+    let name = format!("{ALERTS}\0{}", section.escape_ascii());
+    memo::recall(store.memo(), (Fact::AlertCounts, name.as_str()), || {
+        let mut page = AlertPage::default();
+        store.records::<Listed>(&keys::under(section, None))?.iter().for_each(|listed| page.count(listed));
+        Ok([page.open, page.firing, page.unanswered])
+    })
+}
+
 impl Read for ReadAlerts {
     type Output = AlertPage;
 
@@ -82,9 +94,10 @@ impl Read for ReadAlerts {
         let mut page = AlertPage::default();
         let open = sections(store, reader, index::OPEN, self.team)?;
         for section in &open {
-            for listed in store.records::<Listed>(&keys::under(section, None))? {
-                page.count(&listed);
-            }
+            let [open, firing, unanswered] = counts(store, section)?;
+            page.open += open;
+            page.firing += firing;
+            page.unanswered += unanswered;
         }
 
         let sections = match self.list {

@@ -21,13 +21,14 @@ use crate::request::reach;
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
-use crate::table::overlay::Overlay;
+use crate::table::overlay::{Overlay, encode};
 use crate::table::stamps::{GROUPS, Part};
 use crate::types::names::UserName;
 use crate::types::time::Timestamp;
 use conversations::CONVERSATIONS_MAX;
 use serde::{Deserialize, Serialize};
 use since::Base;
+use xxhash_rust::xxh3::xxh3_64;
 
 /// How much of the caller's copy an answer replaces.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -171,7 +172,7 @@ impl Read for ReadChanges {
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Self::Output, Failure> {
         let user = &self.user;
         let base = Base::of(store, user, self.since.as_deref());
-        let unread = if let Some(base) = &base
+        let mut unread = if let Some(base) = &base
             && let Some(difference) = Unread::after(store, user, base)?
         {
             difference
@@ -179,9 +180,15 @@ impl Read for ReadChanges {
             Unread::whole(store, user)?
         };
 
-        let has_groups =
+        let may_differ =
             unread.extent == Extent::Whole || base.is_some_and(|base| base.has_changed(Part::Team, GROUPS));
-        let groups = if has_groups { Some(ReadGroups::All.answer(store, reader)?) } else { None };
+        let groups = if may_differ { Some(ReadGroups::All.answer(store, reader)?) } else { None };
+        // A team may have thousands of groups, and after a failover everybody gets a whole answer.
+        let known = self.since.as_ref().map(|since| since.groups);
+        let hash = groups.as_ref().map(|groups| xxh3_64(&encode(groups)).to_le_bytes());
+        unread.since.groups = hash.or(known).unwrap_or_default();
+        let groups = groups.filter(|_| hash != known);
+
         let lists = if self.has_lists { Some(SmallLists::of(store, reader, user)?) } else { None };
         Ok(Box::new(OwnChanges { unread, groups, stale_people: self.stale_people(store)?, lists }))
     }

@@ -12,7 +12,9 @@ use serde::{Deserialize, Serialize};
 /// It holds only for one user, and only at the process that has made it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Since {
-    origin: [u8; 16],
+    origin: [u8; 8],
+    /// The hash of the groups that the client has. Unlike the rest, it holds at every process.
+    pub(super) groups: [u8; 8],
     as_of: u64,
     /// No position in the user's list had a higher revision. Each later one has.
     pub(super) read_revision: Option<Timestamp>,
@@ -24,7 +26,7 @@ impl Since {
     /// For an answer out of this snapshot. Without a memo, the result holds nowhere.
     pub(super) fn now(store: &Overlay<'_>, user: &UserName, read_revision: Option<Timestamp>, is_cut: bool) -> Self {
         let Some(memo) = store.memo() else { return Self::default() };
-        Self { origin: memo.stamps.origin(user.as_str()), as_of: memo.as_of, read_revision, is_cut }
+        Self { origin: memo.stamps.origin(user.as_str()), as_of: memo.as_of, read_revision, is_cut, ..Self::default() }
     }
 }
 

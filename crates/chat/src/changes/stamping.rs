@@ -5,7 +5,7 @@
 use crate::accounts::Record;
 use crate::table::kv::{ReadKv, Result, Table, WriteBatch};
 use crate::table::overlay::{decode, encode};
-use crate::table::stamps::{GROUPS, GUESTS, LISTINGS, Part, Stamps};
+use crate::table::stamps::{ALERTS, CHANNELS, GROUPS, GUESTS, LISTINGS, PEOPLE, Part, Stamps};
 
 /// Runs before `kv` gets the batch. No snapshot may be taken between the two.
 pub fn stamp(stamps: &Stamps, kv: &dyn ReadKv, batch: &WriteBatch) -> Result<()> {
@@ -42,6 +42,23 @@ fn is_direct(names: &[u8]) -> bool {
     names.starts_with(b"D")
 }
 
+fn team_list_of(key: &[u8]) -> Option<&'static str> {
+    const PREFIXES: [(&[u8], &str); 11] = [
+        (b"p", PEOPLE),
+        (b"D", PEOPLE),
+        (b"c", CHANNELS),
+        (b"l", CHANNELS),
+        (b"d+\0", CHANNELS),
+        (b"C+\0", CHANNELS),
+        (b"Gr\0", CHANNELS),
+        (b"Greach\0", GUESTS),
+        (b"Ggroup\0g\0", GROUPS),
+        (b"Glisted\0p\0", LISTINGS),
+        (b"Salert\0", ALERTS),
+    ];
+    PREFIXES.iter().find(|(prefix, _)| key.starts_with(prefix)).map(|(_, list)| *list)
+}
+
 /// Each argument `names` is the rest of a key, from the name to stamp on.
 struct Stamper<'s> {
     stamps: &'s Stamps,
@@ -50,10 +67,9 @@ struct Stamper<'s> {
 
 impl Stamper<'_> {
     fn key(&self, key: &[u8]) {
-        if let [b'm', _, _, _, _, _, _, _, _, names @ ..]
-        | [b'B' | b'E' | b'H' | b'R' | b'T' | b'W' | b'h' | b'o' | b's' | b'u' | b'w', names @ ..] = key
-        {
-            self.set(Part::Pages, names);
+        self.pages(key);
+        if let Some(list) = team_list_of(key) {
+            self.set(Part::Team, list.as_bytes());
         }
 
         match key {
@@ -73,6 +89,17 @@ impl Stamper<'_> {
             [b'r', b'm', 0, names @ ..] => self.member(names),
             [b'D' | b'p', names @ ..] => self.set(Part::Person, names),
             [b'G', words @ ..] => self.team(words),
+            _ => {}
+        }
+    }
+
+    fn pages(&self, key: &[u8]) {
+        match key {
+            [b'm', _, _, _, _, _, _, _, _, names @ ..] | [b'h', names @ ..] => self.set(Part::Pages, names),
+            [b'B' | b'E' | b'H' | b'R' | b'T' | b'W' | b'o' | b's' | b'u' | b'w', names @ ..] => {
+                self.set(Part::Pages, names);
+                self.set(Part::Starred, names);
+            }
             _ => {}
         }
     }
@@ -115,13 +142,8 @@ impl Stamper<'_> {
         if let Some(names) = words.strip_prefix(b"reach\0") {
             self.access(names);
             self.set(Part::Person, names);
-            self.set(Part::Team, GUESTS.as_bytes());
         } else if let Some(names) = words.strip_prefix(b"group\0u\0") {
             self.access(names);
-        } else if words.starts_with(b"group\0g\0") {
-            self.set(Part::Team, GROUPS.as_bytes());
-        } else if words.starts_with(b"listed\0p\0") {
-            self.set(Part::Team, LISTINGS.as_bytes());
         }
     }
 }

@@ -177,6 +177,18 @@ fn only_an_own_membership_or_closing_gives_a_whole_answer() {
 }
 
 #[test]
+fn a_whole_answer_leaves_out_the_groups_that_the_caller_has() {
+    let mut scene = Scene::new();
+    scene.does("ada", add_group("ops"));
+    scene.next();
+    scene.next();
+
+    scene.memo.stamps.before_clear();
+    let answer = scene.next();
+    assert_eq!((answer.unread.extent, answer.groups), (Extent::Whole, None));
+}
+
+#[test]
 fn s7_each_answer_has_the_items_outside_the_joined_conversations() {
     let mut scene = Scene::new();
     scene.does("ada", add_group("ops"));

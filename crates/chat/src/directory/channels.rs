@@ -8,9 +8,12 @@ use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::table::memo::{self, Fact};
 use crate::table::overlay::Overlay;
+use crate::table::stamps::CHANNELS;
+use crate::table::text_rows::TextRows;
 use crate::table::{keys, scan};
 use crate::types::model::PAGE_MAX;
 use crate::types::names::{ChannelName, Label, Purpose, Topic, UserName};
+use crate::types::refusal::Refusal;
 use lockstep_text::fold;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -37,59 +40,60 @@ pub struct FindChannels {
     pub window: Window,
 }
 
-impl FindChannels {
-    fn visit_candidates(
-        &self,
-        store: &Overlay<'_>,
-        reader: Reader<'_>,
-        mut visit: impl FnMut(DescribedChannel),
-    ) -> Result<(), Failure> {
-        if let Some(names) = &self.names {
-            let keys = names.iter().take(LOOKUP_NAMES_MAX).map(|name| renames::key_of(store, name));
-            for key in keys.collect::<Result<BTreeSet<_>>>()? {
-                if let Some(channel) = channels::find(store, &key)?
-                    && reader.may_see(store, &key)?
-                {
-                    visit(DescribedChannel::of(store, channel)?);
-                }
-            }
-            return Ok(());
-        }
-        let mut next = Some(None);
-        while let Some(after) = next {
-            let page = ReadChannels { limit: PAGE_MAX, after }.answer(store, reader)?;
-            next = if page.has_more { page.channels.last().map(|last| Some(last.channel.name.clone())) } else { None };
-            page.channels.into_iter().for_each(&mut visit);
-        }
-        Ok(())
-    }
-}
-
-/// How many bytes of titles and descriptions one read folds. Users choose these texts, and one character can fold to 33
+/// How many bytes of titles and descriptions one list folds. Users choose these texts, and one character can fold to 33
 /// bytes. ASCII counts a sixteenth, because it folds much faster.
 const WORK_MAX: usize = 1 << 20;
+/// Folded words have no capital letter.
+const ARCHIVED: &str = "A";
 
-/// The rank of a channel that matches, and its shown name. Only the names count once `work` has reached its limit.
-fn ranked(
-    words: &Words,
+/// The key, `ARCHIVED` or nothing, and the shown name; then the folded key, shown name, title, topic and purpose.
+type Names = TextRows<8>;
+
+/// Leaves out the titles and descriptions once `work` has reached its limit.
+fn add_names(
+    names: &mut Names,
     work: &mut usize,
     DescribedChannel { channel, details, attributes }: &DescribedChannel,
-) -> Option<(Rank, String)> {
-    let shown = attributes.name.as_ref().unwrap_or(&channel.name).as_str();
+) {
+    let key = channel.name.as_str();
+    let shown = attributes.name.as_ref().map_or(key, ChannelName::as_str);
+    let state = if details.as_ref().is_some_and(|details| details.is_archived) { ARCHIVED } else { "" };
+
     let title = details.as_ref().and_then(|details| details.title.as_ref()).map_or("", Label::as_str);
-    let mut fold_free = |text: &str| {
+    let topic = details.as_ref().and_then(|details| details.topic.as_ref()).map_or("", Topic::as_str);
+    let purpose = attributes.purpose.as_ref().map_or("", Purpose::as_str);
+    let [title, topic, purpose] = [title, topic, purpose].map(|text| {
         let folded = if *work < WORK_MAX { fold(text) } else { String::new() };
         *work += if text.is_ascii() { folded.len() / 16 } else { folded.len() };
         folded
-    };
-    let names = [fold(shown), fold(channel.name.as_str()), fold_free(title)];
-    let rank = words.rank(&names).or_else(|| {
-        let topic = details.as_ref().and_then(|details| details.topic.as_ref()).map_or("", Topic::as_str);
-        let purpose = attributes.purpose.as_ref().map_or("", Purpose::as_str);
-        let [shown, _, title] = names;
-        words.rank(&[shown, title, fold_free(topic), fold_free(purpose)]).map(|_| Rank::Description)
     });
-    Some((rank?, shown.to_owned()))
+    names.push([key, state, shown, &fold(key), &fold(shown), &title, &topic, &purpose]);
+}
+
+fn names_of(store: &Overlay<'_>, reader: Reader<'_>, wanted: &[ChannelName]) -> Result<Names> {
+    let (mut names, mut work) = (Names::default(), 0);
+    let keys = wanted.iter().take(LOOKUP_NAMES_MAX).map(|name| renames::key_of(store, name));
+    for key in keys.collect::<Result<BTreeSet<_>>>()? {
+        if let Some(channel) = channels::find(store, &key)?
+            && reader.may_see(store, &key)?
+        {
+            add_names(&mut names, &mut work, &DescribedChannel::of(store, channel)?);
+        }
+    }
+    Ok(names)
+}
+
+fn names_of_public(store: &Overlay<'_>, reader: Reader<'_>) -> Result<Names, Failure> {
+    let sees_all = reader.limited_to(store)?.is_none();
+    memo::recall(store.memo().filter(|_| sees_all), (Fact::ChannelNames, CHANNELS), || {
+        let (mut names, mut work, mut next) = (Names::default(), 0, Some(None));
+        while let Some(after) = next {
+            let page = ReadChannels { limit: PAGE_MAX, after }.answer(store, reader)?;
+            next = if page.has_more { page.channels.last().map(|last| Some(last.channel.name.clone())) } else { None };
+            page.channels.iter().for_each(|described| add_names(&mut names, &mut work, described));
+        }
+        Ok(names)
+    })
 }
 
 impl Read for FindChannels {
@@ -103,17 +107,25 @@ impl Read for FindChannels {
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Matches<FoundChannel>, Failure> {
         let words = Words::of(self.words.as_ref());
+        let rows = match &self.names {
+            Some(wanted) => names_of(store, reader, wanted)?,
+            None => names_of_public(store, reader)?,
+        };
+
         let mut best = Best::of(self.window);
-        let mut work = 0;
-        self.visit_candidates(store, reader, |described| {
-            let is_archived = described.details.as_ref().is_some_and(|details| details.is_archived);
-            if self.is_archived.is_none_or(|wanted| wanted == is_archived)
-                && let Some(key) = ranked(&words, &mut work, &described)
+        for [key, state, shown, folded @ ..] in rows.containing(words.longest()) {
+            let rank = words.rank(&folded[..3]).or_else(|| words.rank(&folded[1..]).map(|_| Rank::Description));
+            if self.is_archived.is_none_or(|wanted| wanted == (state == ARCHIVED))
+                && let Some(rank) = rank
+                && let Ok(name) = ChannelName::new(key)
             {
-                best.add(key, described);
+                best.add((rank, shown, key), name);
             }
-        })?;
-        best.finish(|described| {
+        }
+
+        best.finish(|key| {
+            let channel = channels::find(store, &key)?.ok_or(Refusal::ChannelNotFound(key))?;
+            let described = DescribedChannel::of(store, channel)?;
             let name = &described.channel.name;
             let count = || scan::all(store.kv(), &keys::members(name, None), |_, _| Ok(())).map(|all| all.len());
             let member_count = memo::recall(store.memo(), (Fact::MemberCount, name), count)?;

@@ -1,6 +1,6 @@
 //! Finds accounts and channels by words of their names, the best matches first.
 //!
-//! There is no index. A search reads all accounts or channels page by page, and keeps only the best ones in memory.
+//! The memo keeps the folded names of all accounts and public channels, so a search loads only the records of its page.
 
 mod channels;
 mod overview;
@@ -55,12 +55,17 @@ impl Words {
         Self(Vec::from_iter(folded.split_whitespace().map(|word| word.trim_start_matches(['@', '#']))).join(" "))
     }
 
+    /// Each match contains this word.
+    fn longest(&self) -> &str {
+        self.0.split(' ').max_by_key(|word| word.len()).unwrap_or_default()
+    }
+
     /// `names` are folded. Without words, all entries have the same rank.
-    fn rank(&self, names: &[String]) -> Option<Rank> {
+    fn rank(&self, names: &[&str]) -> Option<Rank> {
         let begins_word = |name: &str, word: &str| {
             name.match_indices(word).any(|(at, _)| !name[..at].ends_with(char::is_alphanumeric))
         };
-        if self.0.is_empty() || names.contains(&self.0) {
+        if self.0.is_empty() || names.contains(&self.0.as_str()) {
             Some(Rank::Exact)
         } else if names.iter().any(|name| name.starts_with(&self.0)) {
             Some(Rank::Beginning)
@@ -84,11 +89,16 @@ impl<K: Ord, T> Best<K, T> {
         Self { window, kept: BTreeMap::new(), total: 0 }
     }
 
+    /// Each match has its own key.
     fn add(&mut self, key: K, entry: T) {
-        if self.kept.insert(key, entry).is_none() {
-            self.total = self.total.saturating_add(1);
+        self.total = self.total.saturating_add(1);
+        let is_full = self.kept.len() >= self.window.skip.saturating_add(self.window.limit.min(PAGE_MAX)) as usize;
+        if is_full && self.kept.last_key_value().is_none_or(|(last, _)| *last < key) {
+            return;
         }
-        if self.kept.len() > self.window.skip.saturating_add(self.window.limit.min(PAGE_MAX)) as usize {
+
+        self.kept.insert(key, entry);
+        if is_full {
             self.kept.pop_last();
         }
     }

@@ -8,10 +8,14 @@ use crate::channels::{self, conversations};
 use crate::request::read::{Cost, Read, Reader};
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
+use crate::table::memo::{self, Fact};
 use crate::table::overlay::Overlay;
+use crate::table::stamps::PEOPLE;
+use crate::table::text_rows::TextRows;
 use crate::types::model::PAGE_MAX;
 use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::people::Reach;
+use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 use lockstep_text::fold;
 use serde::{Deserialize, Serialize};
@@ -33,6 +37,22 @@ pub enum UserFilter {
 }
 
 impl UserFilter {
+    const ALL: [Self; 8] = [
+        Self::All,
+        Self::Active,
+        Self::Admins,
+        Self::Bots,
+        Self::Disabled,
+        Self::WithoutPassword,
+        Self::Guests,
+        Self::NoGuests,
+    ];
+
+    /// Folded words have no capital letter.
+    fn letter(self) -> char {
+        char::from(b'A' + self as u8)
+    }
+
     fn admits(self, Profile { account, attributes }: &Profile) -> bool {
         let is_bot = attributes.kind == Some(AccountKind::Bot);
         match self {
@@ -70,40 +90,46 @@ pub struct FindUsers {
     pub window: Window,
 }
 
-impl FindUsers {
-    /// `None` for everybody.
-    fn candidates(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Option<BTreeSet<UserName>>> {
-        // One name needs no list of all the people whom a guest knows.
-        if let Some([name]) = self.names.as_deref() {
-            return Ok(Some(BTreeSet::from_iter(reader.knows(store, name)?.then(|| name.clone()))));
-        }
+/// The handle, the letters of the filters that admit the account, and its folded shown name and handle.
+type Names = TextRows<4>;
 
-        let named = self.names.as_ref().map(|names| BTreeSet::from_iter(names.iter().take(LOOKUP_NAMES_MAX).cloned()));
-        Ok(match (named, reader.known_people(store)?) {
-            (Some(named), Some(known)) => Some(&named & &known),
-            (named, known) => named.or(known),
-        })
-    }
+fn add_names(names: &mut Names, profile: &Profile) {
+    let handle = profile.account.user.as_str();
+    let shown = profile.account.display_name.as_ref().map_or(handle, Label::as_str);
+    let filters = UserFilter::ALL.into_iter().filter(|filter| filter.admits(profile)).map(UserFilter::letter);
+    names.push([handle, &String::from_iter(filters), &fold(shown), &fold(handle)]);
+}
 
-    fn visit_candidates(
-        &self,
-        store: &Overlay<'_>,
-        reader: Reader<'_>,
-        mut visit: impl FnMut(Profile) -> Result<()>,
-    ) -> Result<(), Failure> {
-        if let Some(names) = self.candidates(store, reader)? {
-            for name in &names {
-                Profile::find(store, name)?.map(Profile::public).map(&mut visit).transpose()?;
-            }
-            return Ok(());
-        }
-        let mut next = Some(None);
+fn names_of_everybody(store: &Overlay<'_>) -> Result<Names, Failure> {
+    memo::recall(store.memo(), (Fact::PeopleNames, PEOPLE), || {
+        let (mut names, mut next) = (Names::default(), Some(None));
         while let Some(after) = next {
             let page = ReadAccounts { limit: PAGE_MAX, after }.answer(store, Reader::Unrestricted)?;
             next = if page.has_more { page.profiles.last().map(|last| Some(last.account.user.clone())) } else { None };
-            page.profiles.into_iter().try_for_each(&mut visit)?;
+            page.profiles.iter().for_each(|profile| add_names(&mut names, profile));
         }
-        Ok(())
+        Ok(names)
+    })
+}
+
+fn names_of(store: &Overlay<'_>, users: &[UserName]) -> Result<Names> {
+    let mut names = Names::default();
+    for user in BTreeSet::from_iter(users.iter().take(LOOKUP_NAMES_MAX)) {
+        if let Some(profile) = Profile::find(store, user)? {
+            add_names(&mut names, &profile.public());
+        }
+    }
+    Ok(names)
+}
+
+impl FindUsers {
+    /// The people whom the reader may find. `None` for everybody.
+    fn known(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Option<BTreeSet<UserName>>> {
+        // One name needs no list of all the people whom a guest knows.
+        match self.names.as_deref() {
+            Some([name]) => Ok(Some(BTreeSet::from_iter(reader.knows(store, name)?.then(|| name.clone())))),
+            _ => reader.known_people(store),
+        }
     }
 }
 
@@ -121,23 +147,30 @@ impl Read for FindUsers {
             channels::require_visible(store, reader, channel)?;
         }
         let words = Words::of(self.words.as_ref());
-        let mut best = Best::of(self.window);
-        self.visit_candidates(store, reader, |profile| {
-            let user = &profile.account.user;
-            let shown = fold(profile.account.display_name.as_ref().map_or(user.as_str(), Label::as_str));
-            let names = [shown, fold(user.as_str())];
-            let Some(rank) = words.rank(&names) else { return Ok(()) };
-            if !self.filter.admits(&profile) {
-                return Ok(());
-            }
+        let known = self.known(store, reader)?;
+        let rows = match &self.names {
+            Some(users) => names_of(store, users)?,
+            None => names_of_everybody(store)?,
+        };
 
-            let is_member =
-                self.channel.as_ref().map_or(Ok(false), |channel| conversations::is_member(store, channel, user))?;
-            best.add((!is_member, rank, names, user.clone()), (profile, is_member));
-            Ok(())
-        })?;
+        let mut best = Best::of(self.window);
+        for [handle, filters, names @ ..] in rows.containing(words.longest()) {
+            if filters.contains(self.filter.letter())
+                && let Some(rank) = words.rank(&names)
+                && let Ok(user) = UserName::new(handle)
+                && known.as_ref().is_none_or(|known| known.contains(&user))
+            {
+                let is_member = self
+                    .channel
+                    .as_ref()
+                    .map_or(Ok(false), |channel| conversations::is_member(store, channel, &user))?;
+                best.add((!is_member, rank, names, handle), (user, is_member));
+            }
+        }
+
         let is_admin = if let Reader::User(Some(user)) = reader { accounts::is_admin(store, user)? } else { false };
-        best.finish(|(profile, is_member)| {
+        best.finish(|(user, is_member)| {
+            let profile = Profile::find(store, &user)?.ok_or(Refusal::UserNotFound(user))?.public();
             let is_awaited = is_admin && !profile.account.has_password;
             let tokens = if is_awaited { accounts::tokens(store, &profile.account.user)? } else { Vec::new() };
             Ok(FoundUser { link_expires_at: tokens.iter().find_map(Token::expires_at), profile, is_member })

@@ -6,15 +6,18 @@ use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::family::Family;
 use crate::table::keys::{self, compose, under};
-use crate::table::kv::{Direction, KeyRange, Result};
+use crate::table::kv::{Direction, KeyRange, Result, Table};
 use crate::table::memo::{self, Fact};
 use crate::table::overlay::{Overlay, decode};
 use crate::table::scan;
 use crate::table::stamps::LISTINGS;
+use crate::table::text_rows::TextRows;
 use crate::types::model::PAGE_MAX;
 use crate::types::names::UserName;
 use crate::types::people::Source;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+use std::ops::ControlFlow;
 
 /// Sent between processes: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -111,5 +114,53 @@ impl Read for ReadListingPage {
             listings: scan::each(store.kv(), &wanted)?.into_iter().flatten().collect(),
             total: users.len(),
         })
+    }
+}
+
+/// The listings of a source whose data has this email address anywhere, in any case.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadListingsWithAddress {
+    source: Source,
+    /// In lower case.
+    address: String,
+}
+
+impl ReadListingsWithAddress {
+    /// `None` for a text that is no address, or that JSON would escape.
+    pub fn new(source: Source, address: &str) -> Option<Self> {
+        let is_escaped = |sign: char| sign.is_control() || matches!(sign, '"' | '\\');
+        (address.contains('@') && !address.contains(is_escaped))
+            .then(|| Self { source, address: address.to_lowercase() })
+    }
+}
+
+impl Read for ReadListingsWithAddress {
+    type Output = Vec<Listing>;
+
+    const COST: Cost = Cost::Scan;
+
+    fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
+        Some(Right::Operator)
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
+        let rows: TextRows<2> = memo::recall(store.memo(), (Fact::ListedAddresses, LISTINGS), || {
+            let mut rows = TextRows::default();
+            store.kv().scan(Table::Store, &listings_after(None), Direction::Forward, &mut |key, value| {
+                let Listing { user, person, .. } = decode(key, value)?;
+                for address in person.data.split('"').filter(|text| text.contains('@')) {
+                    rows.push([user.as_str(), &address.to_lowercase()]);
+                }
+                Ok(ControlFlow::Continue(()))
+            })?;
+            Ok::<_, Failure>(rows)
+        })?;
+
+        let holders = rows.containing(&self.address).filter(|[_, address]| *address == self.address);
+        let mut listings = Vec::new();
+        for user in BTreeSet::from_iter(holders.flat_map(|[user, _]| UserName::new(user))) {
+            listings.extend(find(store, &user)?.filter(|listing| listing.source == self.source));
+        }
+        Ok(listings)
     }
 }

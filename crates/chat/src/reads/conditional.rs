@@ -22,6 +22,9 @@ use crate::types::notes::Note;
 use serde::{Deserialize, Serialize};
 use std::cell::Cell;
 
+/// The largest encoded page that comes with the answer. So these reads can travel in large batches, like those of one message.
+pub const CHANGED_PAGE_BYTES_MAX: usize = 128 << 10;
+
 /// A read of a page that depends only on the keys of `Part::Pages`. Sent between processes: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum PageQuery {
@@ -52,6 +55,13 @@ impl PageQuery {
         | Self::WithoutHiddenReplies(ReadWithoutHiddenReplies { channel, .. })
         | Self::Stars(ReadStars { channel, .. })) = self;
         channel
+    }
+
+    fn fact(&self) -> Fact {
+        match self {
+            Self::History(_) | Self::WithoutHiddenReplies(_) => Fact::PageHash,
+            Self::Stars(_) => Fact::StarredPageHash,
+        }
     }
 
     fn read(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<MessagePage, Failure> {
@@ -95,12 +105,15 @@ impl PageHash {
 pub enum ConditionalPage {
     Unchanged,
     Changed(MessagePage),
+    /// The page has changed, and the caller must read it with its plain query.
+    TooLarge,
 }
 
 impl From<ConditionalPage> for Found {
     fn from(answer: ConditionalPage) -> Self {
         match answer {
             ConditionalPage::Unchanged => Self::Unchanged(),
+            ConditionalPage::TooLarge => Self::TooLarge(),
             ConditionalPage::Changed(page) => page.into(),
         }
     }
@@ -110,6 +123,7 @@ impl WireAnswer for ConditionalPage {
     fn decode(found: Found) -> Option<Self> {
         match found {
             Found::Unchanged() => Some(Self::Unchanged),
+            Found::TooLarge() => Some(Self::TooLarge),
             found => WireAnswer::decode(found).map(Self::Changed),
         }
     }
@@ -142,7 +156,7 @@ impl Read for ReadPageUnlessKnown {
 
         let loaded = Cell::new(None);
         let name = format!("{channel}\0{}", encode(&self.query).escape_ascii());
-        let common_hash = memo::recall(store.memo(), (Fact::PageHash, name.as_str()), || {
+        let common_hash = memo::recall(store.memo(), (self.query.fact(), name.as_str()), || {
             let page = self.query.read(store, reader)?;
             let hash = (!depends_on_reader(&page)).then(|| PageHash::of(&page));
             loaded.set(Some(page));
@@ -159,6 +173,7 @@ impl Read for ReadPageUnlessKnown {
                 return Ok(ConditionalPage::Unchanged);
             }
         }
-        Ok(ConditionalPage::Changed(page))
+        let fits = encode(&page).len() <= CHANGED_PAGE_BYTES_MAX;
+        Ok(if fits { ConditionalPage::Changed(page) } else { ConditionalPage::TooLarge })
     }
 }

@@ -255,6 +255,8 @@ found! {
     Pauses(Vec<Pause>) as plain,
     /// The caller has this page already.
     Unchanged(),
+    /// The page is not the caller's, and exceeds `CHANGED_PAGE_BYTES_MAX`.
+    TooLarge(),
     ListingPage(ListingPage) as plain,
 }
 

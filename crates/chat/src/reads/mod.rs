@@ -75,7 +75,7 @@ pub use crate::threads::reads::*;
 pub use crate::timers::ReadTimers;
 pub use crate::unread::reads::*;
 pub use crate::vault::ReadVault;
-pub use conditional::{ConditionalPage, PageHash, PageQuery, ReadPageUnlessKnown};
+pub use conditional::{CHANGED_PAGE_BYTES_MAX, ConditionalPage, PageHash, PageQuery, ReadPageUnlessKnown};
 pub use found::{AttributeLists, Found};
 
 use crate::access::Authorizer;
@@ -353,6 +353,7 @@ reads! {
     Pauses(ReadPauses) since 14 unsimulated,
     PageUnlessKnown(ReadPageUnlessKnown) since 14 unsimulated,
     ListingPage(ReadListingPage) since 14 unsimulated,
+    ListingsWithAddress(ReadListingsWithAddress) since 14 unsimulated,
 }
 
 impl Query {

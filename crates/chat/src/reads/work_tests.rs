@@ -1,6 +1,6 @@
 //! The work for a page, as counts of what it reads.
 
-use super::{ConditionalPage, PageHash, PageQuery, ReadPageUnlessKnown};
+use super::{CHANGED_PAGE_BYTES_MAX, ConditionalPage, PageHash, PageQuery, ReadPageUnlessKnown};
 use crate::table::kv::{Assisted, Direction, KeyRange, ReadKv, Result, Table, Visit};
 use crate::table::memo::{self, Memo, Stamps};
 use crate::testing::prelude::*;
@@ -90,6 +90,50 @@ fn a_known_page_costs_no_scan_once_its_hash_is_remembered() {
 }
 
 #[test]
+fn a_post_leaves_the_hash_of_the_starred_list_remembered() {
+    let mut cluster = with_stars(2);
+    let mut memo = unchecked_memo();
+    cluster.stamps = Some(memo.stamps.clone());
+    let known = PageHash::of(&counted(&cluster, None, starred_list(false)).0);
+    let read = ReadPageUnlessKnown { query: starred_list(false).into(), known };
+    counted(&cluster, Some(&memo), read.clone());
+
+    cluster.run(2_000_000, vec![posting("ada", "general", "hi")]);
+    memo.as_of = memo.stamps.now();
+    let (answer, work) = counted(&cluster, Some(&memo), read);
+    assert_eq!((answer, work.scans), (ConditionalPage::Unchanged, 0));
+}
+
+#[test]
+fn a_large_changed_page_does_not_come_with_the_answer() {
+    let mut cluster = Cluster::of_version(8);
+    cluster.run(10, vec![posting("ada", "general", &"x".repeat(CHANGED_PAGE_BYTES_MAX / 4)); 5]);
+    let history = |limit| PageQuery::History(ReadHistory { channel: channel("general"), page: page(limit) });
+    let known = PageHash::of(&counted(&cluster, None, history(1)).0);
+    let ask = |limit| counted(&cluster, None, ReadPageUnlessKnown { query: history(limit).into(), known }).0;
+
+    assert!(matches!(ask(3), ConditionalPage::Changed(_)));
+    assert_eq!(ask(5), ConditionalPage::TooLarge);
+}
+
+#[test]
+fn a_further_search_for_a_channel_costs_the_same_among_ten_times_the_channels() {
+    let work_among = |channels: u64| {
+        let mut cluster = Cluster::of_version(8);
+        cluster.run(10, (0..channels).map(|number| posting("ada", &format!("c{number:03}"), "hi")).collect());
+
+        let memo = unchecked_memo();
+        let window = Window { skip: 0, limit: 20 };
+        let find =
+            FindChannels { words: Label::new("c007").ok(), names: None, is_archived: None, user: user("ada"), window };
+        let [_, (matches, work)] = [(); 2].map(|()| counted(&cluster, Some(&memo), find.clone()));
+        assert_eq!(matches.total, 1);
+        work
+    };
+    assert_eq!(work_among(10), work_among(100));
+}
+
+#[test]
 fn the_stars_of_others_add_no_work_to_a_persons_next_list() {
     let work_among = |channels: u64| {
         let mut cluster = Cluster::of_version(8);
@@ -108,23 +152,47 @@ fn the_stars_of_others_add_no_work_to_a_persons_next_list() {
     assert_eq!(work_among(10), work_among(100));
 }
 
-#[test]
-fn a_further_page_of_listings_costs_the_same_among_ten_times_the_people() {
-    let work_among = |people: usize| {
+/// The answer to an operator's second read in a team of SCIM. Fails if that read costs more among ten times the people.
+fn repeated_in_larger_team<R: TypedRead + Clone>(read: R) -> R::Answer {
+    let [(_, small), (answer, large)] = [10, 100].map(|people| {
         let mut cluster = Cluster::team(14);
         for name in (0..people).map(|number| format!("p{number:03}")) {
-            let person = Person { id: name.clone(), login: name.clone(), is_active: true, ..Person::default() };
+            let data = format!(r#"{{"emails":[{{"value":"{name}@Example.org"}}]}}"#);
+            let person = Person { id: name.clone(), login: name.clone(), is_active: true, data, ..Person::default() };
             let changes = vec![PersonChange::List { person, wish: user(&name), is_guest: false }];
             cluster.operate(ChangePeople { source: Source::Scim, changes });
         }
 
         let memo = unchecked_memo();
         let caller = Caller { user: UserName::operator(), proof: Proof::Operator };
-        let read = |skip| By { caller: caller.clone(), read: ReadListingPage { source: Source::Scim, skip, limit: 2 } };
-        let [_, (second, work)] = [0, 2].map(|skip| counted(&cluster, Some(&memo), read(skip)));
-        let users = Vec::from_iter(second.listings.into_iter().map(|listing| listing.user));
-        assert_eq!((users, second.total), (vec![user("p002"), user("p003")], people));
-        work
-    };
-    assert_eq!(work_among(10), work_among(100));
+        let [_, second] =
+            [(); 2].map(|()| counted(&cluster, Some(&memo), By { caller: caller.clone(), read: read.clone() }));
+        second
+    });
+    assert_eq!(small, large);
+    answer
+}
+
+fn users_of(listings: Vec<Listing>) -> Vec<UserName> {
+    listings.into_iter().map(|listing| listing.user).collect()
+}
+
+#[test]
+fn a_page_of_listings_costs_the_same_among_ten_times_the_people() {
+    let page = repeated_in_larger_team(ReadListingPage { source: Source::Scim, skip: 2, limit: 2 });
+    assert_eq!((users_of(page.listings), page.total), (vec![user("p002"), user("p003")], 100));
+}
+
+#[test]
+fn the_listing_of_an_address_costs_the_same_among_ten_times_the_people() {
+    let read = ReadListingsWithAddress::new(Source::Scim, "P007@example.org").expect("an address");
+    assert_eq!(users_of(repeated_in_larger_team(read)), [user("p007")]);
+}
+
+#[test]
+fn a_search_for_a_person_costs_the_same_among_ten_times_the_people() {
+    let (words, window) = (Label::new("p007").ok(), Window { skip: 0, limit: 20 });
+    let matches =
+        repeated_in_larger_team(FindUsers { words, names: None, filter: UserFilter::Active, channel: None, window });
+    assert_eq!(Vec::from_iter(matches.found.into_iter().map(|one| one.profile.account.user)), [user("p007")]);
 }

@@ -53,8 +53,16 @@ pub(crate) enum Fact {
     StarredIn,
     /// The people whom a source lists. Its name is `LISTINGS`, a zero byte, and the source.
     Listed,
-    /// Its name is a conversation, a zero byte, and the query (`reads/conditional.rs`).
+    /// The email addresses in the listings of all sources.
+    ListedAddresses,
+    /// The names by which a search finds people, and those of public channels.
+    PeopleNames,
+    ChannelNames,
+    /// Its name is `ALERTS`, a zero byte, and a section of the list of open alerts.
+    AlertCounts,
+    /// Its name is a conversation, a zero byte, and the query (`reads/conditional.rs`), as for the next one.
     PageHash,
+    StarredPageHash,
 }
 
 impl Fact {
@@ -64,6 +72,7 @@ impl Fact {
             Self::NewestShown | Self::LastPostTime => Part::Activity,
             Self::NewestCall => Part::Calls,
             Self::PageHash => Part::Pages,
+            Self::StarredPageHash => Part::Starred,
             Self::StarredIn => Part::Stars,
             Self::MemberCount => Part::Members,
             Self::Reach | Self::Joined | Self::JoinedGroups | Self::Closings => Part::Access,
@@ -72,7 +81,14 @@ impl Fact {
             Self::Watching | Self::Choices | Self::NewestDone | Self::NewestPending | Self::NewestReminded => {
                 Part::Marks
             }
-            Self::Groups | Self::Guests | Self::Listed | Self::ReadAhead => Part::Team,
+            Self::Groups
+            | Self::Guests
+            | Self::Listed
+            | Self::ListedAddresses
+            | Self::PeopleNames
+            | Self::ChannelNames
+            | Self::AlertCounts
+            | Self::ReadAhead => Part::Team,
         }
     }
 

@@ -14,4 +14,5 @@ pub(crate) mod notes;
 pub mod overlay;
 pub mod scan;
 pub mod stamps;
+pub(crate) mod text_rows;
 pub mod user_list;

@@ -6,15 +6,18 @@
 
 use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::{AcqRel, Acquire, Release};
-use xxhash_rust::xxh3::{xxh3_64, xxh3_128};
+use xxhash_rust::xxh3::xxh3_64;
 
 /// Enough for about 200,000 conversations and 10,000 users.
 pub const SLOTS: usize = 1 << 18;
 
 /// The names of `Part::Team`.
+pub(crate) const ALERTS: &str = "alerts";
+pub(crate) const CHANNELS: &str = "channels";
 pub(crate) const GROUPS: &str = "groups";
 pub(crate) const GUESTS: &str = "guests";
 pub(crate) const LISTINGS: &str = "listings";
+pub(crate) const PEOPLE: &str = "people";
 
 /// A kind of data of one name. Each kind has its own table, so that posts do not make rare changes seem frequent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -25,6 +28,9 @@ pub(crate) enum Part {
     Head,
     /// All that the pages of a conversation show: its messages with their notes, stars and reactions.
     Pages,
+    /// Like `Pages`, without the blocks of messages, so that a post leaves the starred list as it is. A starred message
+    /// changes in its block only together with its text, because a deletion removes its stars.
+    Starred,
     /// A conversation's members.
     Members,
     /// A channel's messages for all members.
@@ -91,8 +97,8 @@ impl Stamps {
     }
 
     /// Differs for each run and each name.
-    pub(crate) fn origin(&self, name: &str) -> [u8; 16] {
-        xxh3_128(&[&self.run[..], name.as_bytes()].concat()).to_le_bytes()
+    pub(crate) fn origin(&self, name: &str) -> [u8; 8] {
+        xxh3_64(&[&self.run[..], name.as_bytes()].concat()).to_le_bytes()
     }
 
     fn slot(&self, part: Part, name: &[u8]) -> &AtomicU64 {

@@ -10,7 +10,8 @@ use crate::service::groups::GroupEditor;
 use crate::service::{ClientService, operator};
 use lockstep_chat::{
     By, ChangePeople, Group, GroupChange, GroupOrigin, LABEL_CHARS_MAX, Label, Listing, ListingPage, NewGroup,
-    PEOPLE_STEP_MAX, PersonChange, ReadGroups, ReadListingPage, ReadListings, Source, UserName,
+    PEOPLE_STEP_MAX, PersonChange, ReadGroups, ReadListingPage, ReadListings, ReadListingsWithAddress, Source,
+    UserName,
 };
 use lockstep_parse::names;
 
@@ -40,6 +41,20 @@ pub async fn listings(service: &ClientService, source: Source) -> Result<Vec<Lis
 /// `None` if the cluster does not know this read yet.
 pub async fn listing_page(service: &ClientService, read: ReadListingPage) -> Result<Option<ListingPage>, ServiceError> {
     service.fetch_if_known(By { caller: operator::caller(), read }).await?.map(|reading| reading.answer()).transpose()
+}
+
+/// At least the listings that have this email address.
+pub async fn listings_with_address(
+    service: &ClientService,
+    source: Source,
+    address: &str,
+) -> Result<Vec<Listing>, ServiceError> {
+    if let Some(read) = ReadListingsWithAddress::new(source, address)
+        && let Some(reading) = service.fetch_if_known(By { caller: operator::caller(), read }).await?
+    {
+        return reading.answer();
+    }
+    listings(service, source).await
 }
 
 /// All listings that have or share this id.

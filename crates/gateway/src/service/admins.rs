@@ -1,8 +1,10 @@
-//! Finds admins and unused accounts. The store has no index of them, so those searches read all accounts.
+//! Finds admins and unused accounts.
 
 use super::ClientService;
 use crate::error::ServiceError;
-use lockstep_chat::{Account, AccountKind, AccountPage, Label, PAGE_MAX, Profile, ReadAccounts, UserName};
+use lockstep_chat::{
+    Account, AccountKind, AccountPage, FindUsers, Label, PAGE_MAX, Profile, ReadAccounts, UserFilter, UserName, Window,
+};
 use lockstep_parse::names::page_of_account;
 use lockstep_text::fold;
 use std::collections::BTreeSet;
@@ -44,9 +46,19 @@ impl ClientService {
 
     /// The active people with that role.
     pub async fn admins(&self) -> Result<Vec<UserName>, ServiceError> {
-        let all = all_profiles(async |read| self.read_as_operator(read).await).await?;
-        let people = all.into_iter().filter(is_active_person).map(|person| person.account);
-        Ok(people.filter(|account| account.is_admin).map(|admin| admin.user).collect())
+        let mut admins = BTreeSet::new();
+        let mut window = Window { skip: 0, limit: PAGE_MAX };
+        loop {
+            let find = FindUsers { words: None, names: None, filter: UserFilter::Admins, channel: None, window };
+            let page = self.read_as_operator(find).await?;
+            let people = page.found.into_iter().map(|found| found.profile).filter(is_active_person);
+            admins.extend(people.map(|admin| admin.account.user));
+
+            window.skip += window.limit;
+            if window.skip >= page.total {
+                return Ok(Vec::from_iter(admins));
+            }
+        }
     }
 
     /// The account of a team's only person. Bots and disabled accounts do not count, while they are few.

@@ -6,12 +6,12 @@
 //!
 //! A page is kept from its second read on. Most older pages are read only once, by a person who scrolls or by an export.
 
-use super::ClientService;
 use super::caller::Asked;
+use super::{BROKEN_PEER, ClientService};
 use crate::error::ApiError;
 use bytes::Bytes;
 use lockstep_actors::memory;
-use lockstep_chat::{Caller, ConditionalPage, MessagePage, PageHash, PageQuery, ReadPageUnlessKnown};
+use lockstep_chat::{Caller, ConditionalPage, Found, MessagePage, PageHash, PageQuery, ReadPageUnlessKnown};
 use lockstep_protocol::operation::Receipt;
 use lockstep_protocol::walls::lock_cache;
 use quick_cache::Weighter;
@@ -126,15 +126,19 @@ impl ClientService {
         let unless = |known| Asked(caller.clone(), ReadPageUnlessKnown { query: query.clone().into(), known });
 
         if let Some(kept) = kept {
-            if let Some(reading) = self.fetch_if_known(unless(kept.hash)).await? {
-                let receipt = reading.receipt();
-                let json = reading.json(|answer| match answer {
-                    ConditionalPage::Unchanged => Ok(kept.confirmed_json()),
-                    ConditionalPage::Changed(page) => renew(page),
-                });
-                return Ok((json?, receipt));
+            match self.fetch_if_known(unless(kept.hash)).await? {
+                Some(reading) if reading.is(&Found::TooLarge()) => {}
+                Some(reading) => {
+                    let receipt = reading.receipt();
+                    let json = reading.json(|answer| match answer {
+                        ConditionalPage::Unchanged => Ok(kept.confirmed_json()),
+                        ConditionalPage::Changed(page) => renew(page),
+                        ConditionalPage::TooLarge => Err(BROKEN_PEER.into()),
+                    });
+                    return Ok((json?, receipt));
+                }
+                None => *lock_cache(&self.kept_pages.paused_until) = Some(Instant::now() + PAUSE),
             }
-            *lock_cache(&self.kept_pages.paused_until) = Some(Instant::now() + PAUSE);
         }
 
         let reading = Box::pin(self.fetch(Asked(caller, query.clone()))).await?; // Boxed to keep the usual future small.

@@ -55,6 +55,10 @@ impl<R: TypedRead> Reading<R> {
             .ok_or(BROKEN_PEER)
     }
 
+    pub(super) fn is(&self, found: &Found) -> bool {
+        self.0.found == *found
+    }
+
     pub fn with_receipt(self) -> Result<(R::Answer, Receipt), ServiceError> {
         let receipt = self.receipt();
         Ok((self.answer()?, receipt))

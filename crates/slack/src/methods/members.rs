@@ -171,16 +171,12 @@ impl SlackRequest<'_> {
             return Ok(self.read(read).await?.found.pop().map_or(0, |found| found.member_count));
         }
 
-        let mut count = 0;
-        let mut after = None;
-        loop {
-            let (members, last) = self.page_of_members(channel, (PAGE_MAX, after)).await?;
-            count += members.len();
-            if last.is_none() {
-                return Ok(count);
-            }
-            after = last;
-        }
+        let window = Window { skip: 0, limit: 0 };
+        let active = self
+            .read(FindUsers { words: None, names: None, filter: UserFilter::Active, channel: None, window })
+            .await?;
+        // In an open cluster, the caller may have no account.
+        Ok(active.total as usize + usize::from(self.account(&self.me).await?.is_none()))
     }
 
     pub async fn members(&self) -> Answer {

@@ -1,0 +1,43 @@
+//! A table of texts in one string. The memo returns it with one copy, and a search passes over a row without decoding it.
+
+use serde::{Deserialize, Serialize};
+
+const ROW_END: char = '\n';
+const FIELD_END: char = '\0';
+
+#[derive(Default, Serialize, Deserialize)]
+pub(crate) struct TextRows<const FIELDS: usize>(String);
+
+impl<const FIELDS: usize> TextRows<FIELDS> {
+    /// A separator within a field becomes a space.
+    pub(crate) fn push(&mut self, fields: [&str; FIELDS]) {
+        for field in fields {
+            self.0.push_str(&field.replace([ROW_END, FIELD_END], " "));
+            self.0.push(FIELD_END);
+        }
+        self.0.push(ROW_END);
+    }
+
+    /// The rows that have this text in any of their fields.
+    pub(crate) fn containing(&self, text: &str) -> impl Iterator<Item = [&str; FIELDS]> {
+        self.0.split_terminator(ROW_END).filter(move |row| row.contains(text)).map(|row| {
+            let mut fields = row.split(FIELD_END);
+            std::array::from_fn(|_| fields.next().unwrap_or_default())
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_separator_in_a_field_begins_no_row_and_no_field() {
+        let mut rows = TextRows::default();
+        rows.push(["ops", "one\ntwo\0three"]);
+        rows.push(["dev", ""]);
+
+        assert_eq!(Vec::from_iter(rows.containing("two")), [["ops", "one two three"]]);
+        assert_eq!(rows.containing("").count(), 2);
+    }
+}
