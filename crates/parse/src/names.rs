@@ -94,7 +94,7 @@ pub fn page_of_account(user: &UserName) -> ReadAccounts {
 }
 
 /// The greatest possible name that sorts before `user`. The page after this name begins with the user's account.
-fn before(user: &UserName) -> Option<UserName> {
+pub fn before(user: &UserName) -> Option<UserName> {
     let name = user.as_str();
     let (rest, last) = name.split_at(name.len() - 1);
     let last = last.as_bytes()[0];

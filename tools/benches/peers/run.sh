@@ -277,9 +277,11 @@ fill() {
 reads() {
   local warm="$window" # After a start, the caches of each system must see all channels.
   run "$1" one 64 "$at"
+  warm=$((3 * window)) # Each gateway keeps a page only from its second read on.
   run "$1" newest 64 "$at" --posts-per-s 200
   [[ "$1" == etcd ]] || run "$1" starred 64 "$at" --posts-per-s 200
   if [[ "$1" == lockstep ]]; then
+    warm="$window"
     run unkept newest 64 "$at" --posts-per-s 200
     run unkept starred 64 "$at" --posts-per-s 200
   fi

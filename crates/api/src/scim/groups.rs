@@ -68,11 +68,17 @@ async fn listed_users(scim: &Scim<'_>, users: &[UserName]) -> Result<Vec<UserNam
 pub(super) async fn change_members(scim: &Scim<'_>, id: &str, named: BTreeMap<String, bool>) -> Result<(), Error> {
     let group = find(scim, id).await?;
     let editor = editor(scim.service, &group);
-    let users =
-        |is_member| Vec::from_iter(named.iter().filter(|one| *one.1 == is_member).flat_map(|one| UserName::new(one.0)));
+    let (mut joining, mut leaving) = (Vec::new(), Vec::new());
+    for (id, is_member) in named {
+        if let Ok(user) = UserName::new(&id)
+            && editor.has_member(&user).await? != is_member
+        {
+            if is_member { joining.push(user) } else { leaving.push(user) }
+        }
+    }
 
-    editor.change(GroupChange::Leave(users(false))).await?;
-    Ok(editor.change(GroupChange::Join(listed_users(scim, &users(true)).await?)).await?)
+    editor.change(GroupChange::Leave(leaving)).await?;
+    Ok(editor.change(GroupChange::Join(listed_users(scim, &joining).await?)).await?)
 }
 
 fn name(resource: &Value) -> &str {

@@ -37,22 +37,6 @@ pub enum UserFilter {
 }
 
 impl UserFilter {
-    const ALL: [Self; 8] = [
-        Self::All,
-        Self::Active,
-        Self::Admins,
-        Self::Bots,
-        Self::Disabled,
-        Self::WithoutPassword,
-        Self::Guests,
-        Self::NoGuests,
-    ];
-
-    /// Folded words have no capital letter.
-    fn letter(self) -> char {
-        char::from(b'A' + self as u8)
-    }
-
     fn admits(self, Profile { account, attributes }: &Profile) -> bool {
         let is_bot = attributes.kind == Some(AccountKind::Bot);
         match self {
@@ -90,39 +74,42 @@ pub struct FindUsers {
     pub window: Window,
 }
 
-/// The handle, the letters of the filters that admit the account, and its folded shown name and handle.
-type Names = TextRows<4>;
-
-fn add_names(names: &mut Names, profile: &Profile) {
-    let handle = profile.account.user.as_str();
-    let shown = profile.account.display_name.as_ref().map_or(handle, Label::as_str);
-    let filters = UserFilter::ALL.into_iter().filter(|filter| filter.admits(profile)).map(UserFilter::letter);
-    names.push([handle, &String::from_iter(filters), &fold(shown), &fold(handle)]);
-}
-
-fn names_of_everybody(store: &Overlay<'_>) -> Result<Names, Failure> {
-    memo::recall(store.memo(), (Fact::PeopleNames, PEOPLE), || {
-        let (mut names, mut next) = (Names::default(), Some(None));
-        while let Some(after) = next {
-            let page = ReadAccounts { limit: PAGE_MAX, after }.answer(store, Reader::Unrestricted)?;
-            next = if page.has_more { page.profiles.last().map(|last| Some(last.account.user.clone())) } else { None };
-            page.profiles.iter().for_each(|profile| add_names(&mut names, profile));
-        }
-        Ok(names)
-    })
-}
-
-fn names_of(store: &Overlay<'_>, users: &[UserName]) -> Result<Names> {
-    let mut names = Names::default();
-    for user in BTreeSet::from_iter(users.iter().take(LOOKUP_NAMES_MAX)) {
-        if let Some(profile) = Profile::find(store, user)? {
-            add_names(&mut names, &profile.public());
-        }
-    }
-    Ok(names)
-}
+/// The handle, and the folded shown name and handle.
+type Names = TextRows<3>;
 
 impl FindUsers {
+    fn add_names(&self, names: &mut Names, profile: &Profile) {
+        let handle = profile.account.user.as_str();
+        let shown = profile.account.display_name.as_ref().map_or(handle, Label::as_str);
+        if self.filter.admits(profile) {
+            names.push([handle, &fold(shown), &fold(handle)]);
+        }
+    }
+
+    fn names_of_everybody(&self, store: &Overlay<'_>) -> Result<Names, Failure> {
+        let name = format!("{PEOPLE}\0{:?}", self.filter);
+        memo::recall(store.memo(), (Fact::PeopleNames, name.as_str()), || {
+            let (mut names, mut next) = (Names::default(), Some(None));
+            while let Some(after) = next {
+                let page = ReadAccounts { limit: PAGE_MAX, after }.answer(store, Reader::Unrestricted)?;
+                next =
+                    if page.has_more { page.profiles.last().map(|last| Some(last.account.user.clone())) } else { None };
+                page.profiles.iter().for_each(|profile| self.add_names(&mut names, profile));
+            }
+            Ok(names)
+        })
+    }
+
+    fn names_of(&self, store: &Overlay<'_>, users: &[UserName]) -> Result<Names> {
+        let mut names = Names::default();
+        for user in BTreeSet::from_iter(users.iter().take(LOOKUP_NAMES_MAX)) {
+            if let Some(profile) = Profile::find(store, user)? {
+                self.add_names(&mut names, &profile.public());
+            }
+        }
+        Ok(names)
+    }
+
     /// The people whom the reader may find. `None` for everybody.
     fn known(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Option<BTreeSet<UserName>>> {
         // One name needs no list of all the people whom a guest knows.
@@ -149,14 +136,13 @@ impl Read for FindUsers {
         let words = Words::of(self.words.as_ref());
         let known = self.known(store, reader)?;
         let rows = match &self.names {
-            Some(users) => names_of(store, users)?,
-            None => names_of_everybody(store)?,
+            Some(users) => self.names_of(store, users)?,
+            None => self.names_of_everybody(store)?,
         };
 
         let mut best = Best::of(self.window);
-        for [handle, filters, names @ ..] in rows.containing(words.longest()) {
-            if filters.contains(self.filter.letter())
-                && let Some(rank) = words.rank(&names)
+        for [handle, names @ ..] in rows.containing(words.longest()) {
+            if let Some(rank) = words.rank(&names)
                 && let Ok(user) = UserName::new(handle)
                 && known.as_ref().is_none_or(|known| known.contains(&user))
             {

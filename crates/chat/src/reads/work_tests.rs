@@ -105,6 +105,35 @@ fn a_post_leaves_the_hash_of_the_starred_list_remembered() {
 }
 
 #[test]
+fn an_erasure_reaches_the_kept_starred_list_of_a_deleted_message() {
+    let mut cluster = Cluster::team(14);
+    let mut memo = unchecked_memo();
+    cluster.stamps = Some(memo.stamps.clone());
+    let posted = cluster.by("bob", rich_post("general", "regretted", Vec::new())).expect("posted");
+    let id = posted.message().expect("a message").id;
+    cluster.by("eve", Star { id }).expect("starred");
+    cluster.by("bob", DeleteMessage { id }).expect("deleted");
+    cluster.operate(DisableUser { user: user("bob") });
+
+    let known = PageHash::of(&cluster.read("eve", starred_list(false)).expect("a list"));
+    let mut ask = |cluster: &Cluster| {
+        memo.as_of = memo.stamps.now();
+        let caller = Caller { user: user("eve"), proof: Proof::Operator };
+        counted(
+            cluster,
+            Some(&memo),
+            By { caller, read: ReadPageUnlessKnown { query: starred_list(false).into(), known } },
+        )
+        .0
+    };
+    assert_eq!(ask(&cluster), ConditionalPage::Unchanged);
+
+    let traces = Traces { user: user("bob"), ids: vec![id] }.into();
+    cluster.operate(EraseTraces { channel: channel("general"), traces });
+    assert!(matches!(ask(&cluster), ConditionalPage::Changed(_)));
+}
+
+#[test]
 fn a_large_changed_page_does_not_come_with_the_answer() {
     let mut cluster = Cluster::of_version(8);
     cluster.run(10, vec![posting("ada", "general", &"x".repeat(CHANGED_PAGE_BYTES_MAX / 4)); 5]);

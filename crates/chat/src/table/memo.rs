@@ -55,8 +55,9 @@ pub(crate) enum Fact {
     Listed,
     /// The email addresses in the listings of all sources.
     ListedAddresses,
-    /// The names by which a search finds people, and those of public channels.
+    /// The names by which a search finds people. Its name is `PEOPLE`, a zero byte, and the filter.
     PeopleNames,
+    /// The same for public channels.
     ChannelNames,
     /// Its name is `ALERTS`, a zero byte, and a section of the list of open alerts.
     AlertCounts,

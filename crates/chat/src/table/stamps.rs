@@ -28,8 +28,8 @@ pub(crate) enum Part {
     Head,
     /// All that the pages of a conversation show: its messages with their notes, stars and reactions.
     Pages,
-    /// Like `Pages`, without the blocks of messages, so that a post leaves the starred list as it is. A starred message
-    /// changes in its block only together with its text, because a deletion removes its stars.
+    /// Like `Pages`, without the blocks of messages, so that a post leaves the starred list as it is. Each change of a
+    /// message in its block also writes the key of that message's text.
     Starred,
     /// A conversation's members.
     Members,

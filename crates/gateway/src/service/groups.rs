@@ -67,6 +67,11 @@ impl GroupEditor<'_> {
         }
     }
 
+    pub async fn has_member(&self, user: &UserName) -> Result<bool, ServiceError> {
+        let read = ReadGroupMembers { group: self.group.clone(), limit: 1, after: lockstep_parse::names::before(user) };
+        Ok(self.service.read(By { caller: self.caller.clone(), read }).await?.members.contains(user))
+    }
+
     /// A new role or new channels also reach the present members.
     pub async fn change(&self, change: GroupChange) -> Result<(), ServiceError> {
         match change {

@@ -217,3 +217,14 @@ async fn a_guest_follows_joins_and_leaves_without_the_whole_list() {
         assert_eq!(json!(profiles(&events, &mut stream).await), expected);
     }
 }
+
+#[actix_rt::test]
+async fn a_stream_that_has_caught_up_pauses_before_its_next_delivery() {
+    let (events, mut stream) = follow(1, Visibility::default()).await;
+    let begun = Instant::now();
+    for entry in [2, 3] {
+        events.0.hear(page(entry, Change::TeamChanged));
+        assert_eq!(next(&mut stream, "/type").await, ["team_changed"]);
+    }
+    assert!(begun.elapsed() >= super::DELIVERY_PAUSE);
+}
