@@ -69,15 +69,15 @@ const TURNS_PER_INBOX: usize = 16;
 /// because the page shows a conversation without them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Rank {
-    Stream,
+    Urgent,
     Other,
     Inbox,
 }
 
 impl Rank {
     fn of(query: &Query) -> Self {
-        if matches!(query.split().1, Query::Visibility(_)) {
-            Self::Stream
+        if query.is_urgent() {
+            Self::Urgent
         } else if query.cost() == Cost::Inbox {
             Self::Inbox
         } else {
@@ -112,7 +112,7 @@ impl<T> Queue<T> {
 
     fn push(&mut self, rank: Rank, caller: Option<UserName>, job: T) {
         match rank {
-            Rank::Stream => self.streams.push(caller, job),
+            Rank::Urgent => self.streams.push(caller, job),
             Rank::Other => self.others.push(caller, job),
             Rank::Inbox => self.inboxes.push(caller, job),
         }

@@ -83,11 +83,11 @@ const _: () = assert!(
 );
 const _: () = assert!(CHANGED_PAGE_BYTES_MAX < MESSAGE_BYTES_MAX);
 
-/// Replaces `BATCH_PAGES_MAX` for the starts of streams. Their answers have only names.
-const BATCH_STREAMS_MAX: usize = 32;
+/// Replaces `BATCH_PAGES_MAX` for urgent reads. Their answers have only names.
+const BATCH_URGENT_MAX: usize = 32;
 /// The answer to a guest with 10,000 conversations, 2,000 groups, and 60,000 known people.
 const STREAM_ANSWER_BYTES: usize = 10_000 * (CHANNEL_BYTES_MAX + 1) + 62_000 * (USER_BYTES_MAX + 1);
-const _: () = assert!(BATCH_STREAMS_MAX * STREAM_ANSWER_BYTES < crate::server::BODY_BYTES_MAX);
+const _: () = assert!(BATCH_URGENT_MAX * STREAM_ANSWER_BYTES < crate::server::BODY_BYTES_MAX);
 
 /// The typical encoded size of a request, without its text.
 const REQUEST_BASE_BYTES: usize = 128;
@@ -118,8 +118,8 @@ struct Waiting {
 enum Lane {
     Writes,
     Reads,
-    /// The read with which a stream starts. A reconnection must not wait behind sidebars.
-    Streams,
+    /// See `Query::is_urgent`.
+    Urgent,
     Scans,
     Inboxes,
     Searches,
@@ -128,7 +128,7 @@ enum Lane {
 impl Lane {
     fn of(call: &ClientRequest) -> Self {
         match call {
-            ClientRequest::Read(query) if matches!(query.split().1, Query::Visibility(_)) => Self::Streams,
+            ClientRequest::Read(query) if query.is_urgent() => Self::Urgent,
             ClientRequest::Read(query) if query.cost() == Cost::Search => Self::Searches,
             ClientRequest::Read(query) if query.cost() == Cost::Inbox => Self::Inboxes,
             ClientRequest::Read(query) if query.is_long() => Self::Scans,
@@ -143,7 +143,7 @@ impl Lane {
     }
 
     fn pages_max(self) -> usize {
-        if self == Self::Streams { BATCH_STREAMS_MAX } else { BATCH_PAGES_MAX }
+        if self == Self::Urgent { BATCH_URGENT_MAX } else { BATCH_PAGES_MAX }
     }
 }
 

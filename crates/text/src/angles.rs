@@ -117,6 +117,10 @@ pub fn people_in_angles(text: &str) -> impl Iterator<Item = String> {
 
 /// The text in Slack's strict form, in which each `&`, `<` and `>` outside the markup is escaped. The meaning stays.
 pub fn escaped(text: &str) -> String {
+    if !text.bytes().any(|byte| matches!(byte, b'&' | b'<' | b'>')) {
+        return text.to_owned();
+    }
+
     let strict = |plain: &str| unescaped(plain).replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
     let mut all = String::with_capacity(text.len());
     let mut done = 0;

@@ -113,6 +113,7 @@ impl Scanner<'_> {
         Some(self.add(start, span.text.len(), vec![span]))
     }
 
+    #[inline(always)] // It runs for each character, and most of them begin nothing.
     fn read(&mut self, at: usize, sign: char) -> Option<usize> {
         match sign {
             '*' | '_' | '~' => Some(self.emphasis(at, self.line.as_bytes()[at])),

@@ -5,7 +5,7 @@
 use crate::accounts::Record;
 use crate::table::kv::{ReadKv, Result, Table, WriteBatch};
 use crate::table::overlay::{decode, encode};
-use crate::table::stamps::{ALERTS, CHANNELS, GROUPS, GUESTS, LISTINGS, PEOPLE, Part, Stamps};
+use crate::table::stamps::{ALERTS, CHANNELS, GROUPS, GUESTS, LISTINGS, PEOPLE, Part, Stamps, TITLES};
 
 /// Runs before `kv` gets the batch. No snapshot may be taken between the two.
 pub fn stamp(stamps: &Stamps, kv: &dyn ReadKv, batch: &WriteBatch) -> Result<()> {
@@ -43,7 +43,7 @@ fn is_direct(names: &[u8]) -> bool {
 }
 
 fn team_list_of(key: &[u8]) -> Option<&'static str> {
-    const PREFIXES: [(&[u8], &str); 11] = [
+    const PREFIXES: [(&[u8], &str); 13] = [
         (b"p", PEOPLE),
         (b"D", PEOPLE),
         (b"c", CHANNELS),
@@ -51,6 +51,8 @@ fn team_list_of(key: &[u8]) -> Option<&'static str> {
         (b"d+\0", CHANNELS),
         (b"C+\0", CHANNELS),
         (b"Gr\0", CHANNELS),
+        (b"dG", TITLES),
+        (b"d-\0G", TITLES),
         (b"Greach\0", GUESTS),
         (b"Ggroup\0g\0", GROUPS),
         (b"Glisted\0p\0", LISTINGS),

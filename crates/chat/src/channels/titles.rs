@@ -12,7 +12,10 @@ use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
+use crate::table::memo::{self, Fact};
 use crate::table::overlay::Overlay;
+use crate::table::stamps::TITLES;
+use crate::table::text_rows::TextRows;
 use crate::table::{keys, scan};
 use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
@@ -26,6 +29,20 @@ fn letters_of(text: &str) -> String {
 
 fn has_title(store: &Overlay<'_>, private: &ChannelName, letters: &str) -> Result<bool> {
     Ok(conversations::details(store, private)?.title.is_some_and(|title| letters_of(title.as_str()) == letters))
+}
+
+/// The name of each private channel, and the letters of its title. A post waits for this list.
+fn all_titles(store: &Overlay<'_>) -> Result<TextRows<2>> {
+    memo::recall(store.memo(), (Fact::PrivateTitles, TITLES), || {
+        let mut titles = TextRows::default();
+        let name_of = |key: &[u8], _: &[u8]| keys::name_of(key, 0, ChannelName::new);
+        for name in scan::all(store.kv(), &keys::titled_channels(None), name_of)? {
+            if let Some(title) = conversations::details(store, &name)?.title {
+                titles.push([name.as_str(), &letters_of(title.as_str())]);
+            }
+        }
+        Ok(titles)
+    })
 }
 
 /// Decides whether a post or an upload may create the public channel that its user does not find.
@@ -88,9 +105,9 @@ impl Read for ReadNamesakes {
         let named_at = found.since.unwrap_or_default().max(public.created_at);
         let wanted = letters_of(self.name.as_str());
         let mut namesakes = Namesakes { visible: Vec::new(), is_unique: true };
-        let name_of = |key: &[u8], _: &[u8]| keys::name_of(key, 0, ChannelName::new);
-        for name in scan::all(store.kv(), &keys::titled_channels(None), name_of)? {
-            if has_title(store, &name, &wanted)?
+        for [name, letters] in all_titles(store)?.containing(&wanted) {
+            if letters == wanted
+                && let Ok(name) = ChannelName::new(name)
                 && let Some(private) = find(store, &name)?
                 && conversations::attributes(store, &name)?.named_at.unwrap_or(private.created_at) < named_at
             {

@@ -406,6 +406,11 @@ impl Query {
         self.cost() >= Cost::Page
     }
 
+    /// Whether a post or the start of a stream waits for this long query. Neither may wait behind sidebars.
+    pub fn is_urgent(&self) -> bool {
+        matches!(self.split().1, Self::Visibility(_) | Self::Namesakes(_))
+    }
+
     /// Whether the query may read far more than it returns.
     pub fn is_long(&self) -> bool {
         self.cost() >= Cost::Scan

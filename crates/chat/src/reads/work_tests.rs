@@ -163,6 +163,38 @@ fn a_further_search_for_a_channel_costs_the_same_among_ten_times_the_channels() 
 }
 
 #[test]
+fn the_check_of_a_posts_channel_name_costs_the_same_among_ten_times_the_private_channels() {
+    let open = |cluster: &mut Cluster, number: u8, title: &str| {
+        let channel =
+            ChannelName::of_private(std::array::from_fn(
+                |digit| if digit < 2 { number >> (4 * digit) & 15 } else { 0 },
+            ));
+        let opening = Opening { title: Label::new(title).ok(), members: vec![user("ada")] }.into();
+        cluster.by("ada", OpenConversation { channel, opening }).expect("opened");
+    };
+    let work_among = |private_channels: u8| {
+        let mut cluster = Cluster::team(14);
+        let mut memo = unchecked_memo();
+        cluster.stamps = Some(memo.stamps.clone());
+        let mut check = |cluster: &Cluster, name: &str| {
+            memo.as_of = memo.stamps.now();
+            let caller = Caller { user: user("ada"), proof: Proof::Operator };
+            counted(cluster, Some(&memo), By { caller, read: ReadNamesakes { name: channel(name) } })
+        };
+
+        (1..=private_channels).for_each(|number| open(&mut cluster, number, "plans"));
+        let [_, (unique, work)] = [(); 2].map(|()| check(&cluster, "general"));
+        assert!(unique.is_unique);
+
+        open(&mut cluster, 0, "Hiring");
+        cluster.by("eve", create("hiring")).expect("created");
+        assert!(!check(&cluster, "hiring").0.is_unique);
+        work
+    };
+    assert_eq!(work_among(5), work_among(50));
+}
+
+#[test]
 fn the_stars_of_others_add_no_work_to_a_persons_next_list() {
     let work_among = |channels: u64| {
         let mut cluster = Cluster::of_version(8);

@@ -59,6 +59,7 @@ pub(crate) enum Fact {
     PeopleNames,
     /// The same for public channels.
     ChannelNames,
+    PrivateTitles,
     /// Its name is `ALERTS`, a zero byte, and a section of the list of open alerts.
     AlertCounts,
     /// Its name is a conversation, a zero byte, and the query (`reads/conditional.rs`), as for the next one.
@@ -88,6 +89,7 @@ impl Fact {
             | Self::ListedAddresses
             | Self::PeopleNames
             | Self::ChannelNames
+            | Self::PrivateTitles
             | Self::AlertCounts
             | Self::ReadAhead => Part::Team,
         }

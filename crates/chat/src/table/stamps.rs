@@ -18,6 +18,7 @@ pub(crate) const GROUPS: &str = "groups";
 pub(crate) const GUESTS: &str = "guests";
 pub(crate) const LISTINGS: &str = "listings";
 pub(crate) const PEOPLE: &str = "people";
+pub(crate) const TITLES: &str = "titles";
 
 /// A kind of data of one name. Each kind has its own table, so that posts do not make rare changes seem frequent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -53,7 +53,7 @@ const RETRY: Duration = Duration::from_millis(50);
 const RETRY_MAX: Duration = Duration::from_secs(2);
 const FETCHES_MAX: usize = 4;
 /// The shortest pause between two requests for the feed. The pause grows to `PAUSE_MAX` while the thread is busy.
-const PAUSE_MIN: Duration = Duration::from_millis(3);
+const PAUSE_MIN: Duration = Duration::from_millis(2);
 const PAUSE_MAX: Duration = Duration::from_millis(100);
 /// How long the feed is followed without a client.
 const IDLE_MAX: Duration = Duration::from_secs(60);

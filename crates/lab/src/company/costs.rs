@@ -107,8 +107,12 @@ impl Day<'_> {
         let text = self.office.next_post(number, Instant::now());
 
         let mut encoder = Encoder::of(None, Some(&self.servers.token(writer, Session::Phone)));
-        let request =
-            encoder.post(&gateway, format_args!("/v1/channels/{}/messages", conversation.key), &key, text.as_bytes());
+        let request = encoder.post(
+            &gateway,
+            format_args!("/v1/channels/%23{}/messages", conversation.key),
+            &key,
+            text.as_bytes(),
+        );
         let mut connection = Connection::new([gateway].into(), 0);
         let answer = connection.ask(request).await.map(Answer::from).unwrap_or_default();
         if !answer.is_success() {

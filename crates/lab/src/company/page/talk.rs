@@ -41,7 +41,7 @@ impl Page {
             let due_at = started(due_at);
             let text = page.office.next_post(conversation, due_at);
             let fields = format!(r#","key":"{}","body":{{"text":"{text}"}}"#, uuid::Uuid::now_v7());
-            let path = format!("/v1/channels/{}/messages", page.office.chart.conversations[conversation].key);
+            let path = format!("/v1/channels/%23{}/messages", page.office.chart.conversations[conversation].key);
             page.insist("post", due_at, "POST", &path, &fields).await;
         });
     }
