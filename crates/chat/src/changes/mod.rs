@@ -187,7 +187,7 @@ impl Read for ReadChanges {
         let known = self.since.as_ref().map(|since| since.groups);
         let hash = groups.as_ref().map(|groups| xxh3_64(&encode(groups)).to_le_bytes());
         unread.since.groups = hash.or(known).unwrap_or_default();
-        let groups = groups.filter(|_| hash != known);
+        let groups = if hash == known { None } else { groups };
 
         let lists = if self.has_lists { Some(SmallLists::of(store, reader, user)?) } else { None };
         Ok(Box::new(OwnChanges { unread, groups, stale_people: self.stale_people(store)?, lists }))

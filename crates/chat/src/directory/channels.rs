@@ -84,8 +84,8 @@ fn names_of(store: &Overlay<'_>, reader: Reader<'_>, wanted: &[ChannelName]) -> 
 }
 
 fn names_of_public(store: &Overlay<'_>, reader: Reader<'_>) -> Result<Names, Failure> {
-    let sees_all = reader.limited_to(store)?.is_none();
-    memo::recall(store.memo().filter(|_| sees_all), (Fact::ChannelNames, CHANNELS), || {
+    let memo = if reader.limited_to(store)?.is_none() { store.memo() } else { None };
+    memo::recall(memo, (Fact::ChannelNames, CHANNELS), || {
         let (mut names, mut work, mut next) = (Names::default(), 0, Some(None));
         while let Some(after) = next {
             let page = ReadChannels { limit: PAGE_MAX, after }.answer(store, reader)?;
