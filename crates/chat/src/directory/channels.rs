@@ -16,7 +16,7 @@ use crate::types::names::{ChannelName, Label, Purpose, Topic, UserName};
 use crate::types::refusal::Refusal;
 use lockstep_text::fold;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FoundChannel {
@@ -70,17 +70,22 @@ fn add_names(
     names.push([key, state, shown, &fold(key), &fold(shown), &title, &topic, &purpose]);
 }
 
-fn names_of(store: &Overlay<'_>, reader: Reader<'_>, wanted: &[ChannelName]) -> Result<Names> {
-    let (mut names, mut work) = (Names::default(), 0);
-    let keys = wanted.iter().take(LOOKUP_NAMES_MAX).map(|name| renames::key_of(store, name));
-    for key in keys.collect::<Result<BTreeSet<_>>>()? {
+/// By key.
+fn named_channels(
+    store: &Overlay<'_>,
+    reader: Reader<'_>,
+    wanted: &[ChannelName],
+) -> Result<BTreeMap<ChannelName, DescribedChannel>> {
+    let mut named = BTreeMap::new();
+    for name in wanted.iter().take(LOOKUP_NAMES_MAX) {
+        let key = renames::key_of(store, name)?;
         if let Some(channel) = channels::find(store, &key)?
             && reader.may_see(store, &key)?
         {
-            add_names(&mut names, &mut work, &DescribedChannel::of(store, channel)?);
+            named.insert(key, DescribedChannel::of(store, channel)?);
         }
     }
-    Ok(names)
+    Ok(named)
 }
 
 fn names_of_public(store: &Overlay<'_>, reader: Reader<'_>) -> Result<Names, Failure> {
@@ -107,10 +112,10 @@ impl Read for FindChannels {
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Matches<FoundChannel>, Failure> {
         let words = Words::of(self.words.as_ref());
-        let rows = match &self.names {
-            Some(wanted) => names_of(store, reader, wanted)?,
-            None => names_of_public(store, reader)?,
-        };
+        let mut named = named_channels(store, reader, self.names.as_deref().unwrap_or_default())?;
+        let mut rows = if self.names.is_some() { Names::default() } else { names_of_public(store, reader)? };
+        let mut work = 0;
+        named.values().for_each(|described| add_names(&mut rows, &mut work, described));
 
         let mut best = Best::of(self.window);
         for [key, state, shown, folded @ ..] in rows.containing(words.longest()) {
@@ -124,8 +129,12 @@ impl Read for FindChannels {
         }
 
         best.finish(|key| {
-            let channel = channels::find(store, &key)?.ok_or(Refusal::ChannelNotFound(key))?;
-            let described = DescribedChannel::of(store, channel)?;
+            let described = match named.remove(&key) {
+                Some(described) => described,
+                None => {
+                    DescribedChannel::of(store, channels::find(store, &key)?.ok_or(Refusal::ChannelNotFound(key))?)?
+                }
+            };
             let name = &described.channel.name;
             let count = || scan::all(store.kv(), &keys::members(name, None), |_, _| Ok(())).map(|all| all.len());
             let member_count = memo::recall(store.memo(), (Fact::MemberCount, name), count)?;

@@ -19,7 +19,7 @@ use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 use lockstep_text::fold;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Sent between processes: add new variants at the end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -100,14 +100,12 @@ impl FindUsers {
         })
     }
 
-    fn names_of(&self, store: &Overlay<'_>, users: &[UserName]) -> Result<Names> {
-        let mut names = Names::default();
-        for user in BTreeSet::from_iter(users.iter().take(LOOKUP_NAMES_MAX)) {
-            if let Some(profile) = Profile::find(store, user)? {
-                self.add_names(&mut names, &profile.public());
-            }
+    fn named_profiles(&self, store: &Overlay<'_>) -> Result<BTreeMap<UserName, Profile>> {
+        let mut profiles = BTreeMap::new();
+        for user in self.names.iter().flatten().take(LOOKUP_NAMES_MAX) {
+            profiles.extend(Profile::find(store, user)?.map(|profile| (user.clone(), profile.public())));
         }
-        Ok(names)
+        Ok(profiles)
     }
 
     /// The people whom the reader may find. `None` for everybody.
@@ -135,10 +133,9 @@ impl Read for FindUsers {
         }
         let words = Words::of(self.words.as_ref());
         let known = self.known(store, reader)?;
-        let rows = match &self.names {
-            Some(users) => self.names_of(store, users)?,
-            None => self.names_of_everybody(store)?,
-        };
+        let mut named = self.named_profiles(store)?;
+        let mut rows = if self.names.is_some() { Names::default() } else { self.names_of_everybody(store)? };
+        named.values().for_each(|profile| self.add_names(&mut rows, profile));
 
         let mut best = Best::of(self.window);
         for [handle, names @ ..] in rows.containing(words.longest()) {
@@ -156,7 +153,10 @@ impl Read for FindUsers {
 
         let is_admin = if let Reader::User(Some(user)) = reader { accounts::is_admin(store, user)? } else { false };
         best.finish(|(user, is_member)| {
-            let profile = Profile::find(store, &user)?.ok_or(Refusal::UserNotFound(user))?.public();
+            let profile = match named.remove(&user) {
+                Some(profile) => profile,
+                None => Profile::find(store, &user)?.ok_or(Refusal::UserNotFound(user))?.public(),
+            };
             let is_awaited = is_admin && !profile.account.has_password;
             let tokens = if is_awaited { accounts::tokens(store, &profile.account.user)? } else { Vec::new() };
             Ok(FoundUser { link_expires_at: tokens.iter().find_map(Token::expires_at), profile, is_member })
