@@ -12,7 +12,7 @@ impl<const FIELDS: usize> TextRows<FIELDS> {
     /// A separator within a field becomes a space.
     pub(crate) fn push(&mut self, fields: [&str; FIELDS]) {
         for field in fields {
-            self.0.push_str(&field.replace([ROW_END, FIELD_END], " "));
+            self.0.extend(field.chars().map(|sign| if matches!(sign, ROW_END | FIELD_END) { ' ' } else { sign }));
             self.0.push(FIELD_END);
         }
         self.0.push(ROW_END);
