@@ -149,3 +149,18 @@ fn a_restored_channel_does_not_pass_the_limit_of_a_members_list() {
     let count = |name| cluster.read(name, ReadJoined { user: user(name) }).expect("a list").len();
     assert_eq!([count("bob"), count("eve") - 1], [super::memberships::ADDED_MAX; 2]);
 }
+
+#[test]
+fn the_creator_of_a_public_channel_removes_a_member_from_version_14_on() {
+    for (version, outcome) in [(13, Err(Refusal::AdminNeeded)), (14, Ok(()))] {
+        let mut cluster = Cluster::team(version);
+        cluster.by("bob", create("plans")).expect("created");
+        for name in ["bob", "eve"] {
+            cluster.by(name, AddMember { channel: channel("plans"), member: user(name) }).expect("joined");
+        }
+
+        let remove = |name| RemoveMember { channel: channel("plans"), member: user(name) };
+        assert_eq!(cluster.by("eve", remove("bob")), refused(Refusal::AdminNeeded));
+        assert_eq!(cluster.by("bob", remove("eve")).map(drop), outcome);
+    }
+}

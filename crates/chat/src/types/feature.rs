@@ -29,6 +29,8 @@ pub enum Feature {
     KeywordsInReplies,
     /// A directory suspends an account instead of removing it, and only an admin opens a closed or unconfirmed account.
     Suspensions,
+    /// The creator of a public channel removes its members, as that of a private one does.
+    CreatorsRemove,
 }
 
 impl Feature {
@@ -37,7 +39,7 @@ impl Feature {
         match self {
             Self::LogReports | Self::ExpiredThreads | Self::ExplicitChannels | Self::GuardedPeerPorts => 14,
             Self::AcknowledgementTimeouts | Self::RestartedPolicies | Self::OwnEnds | Self::KeywordsInReplies => 14,
-            Self::Suspensions | Self::ReviewsOfMembers => 14,
+            Self::Suspensions | Self::ReviewsOfMembers | Self::CreatorsRemove => 14,
         }
     }
 

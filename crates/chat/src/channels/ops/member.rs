@@ -14,6 +14,7 @@ use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::audit::AccountChange;
 use crate::types::events::Change;
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::old_rule::OldRule;
 use crate::types::people::Reach;
@@ -121,8 +122,7 @@ impl Operation for AddMemberAsOperator {
     }
 }
 
-/// Every member may leave. Removing another member needs an admin who may read the channel, or the creator of a private
-/// channel.
+/// Every member may leave. Removing another member needs an admin who may read the channel, or its creator.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct RemoveMember {
     pub channel: ChannelName,
@@ -156,14 +156,19 @@ impl Operation for RemoveMember {
         let Self { channel, member } = self;
         let found = conversations::require_visible(store, channel, user)?;
         require(!channel.is_direct(), Refusal::MembersFixed)?;
-        let is_creator = channel.is_private() && found.created_by == *user;
-        let may_remove = member == user || is_creator || accounts::is_admin(store, user)?;
+        let may_remove = member == user || found.created_by == *user || accounts::is_admin(store, user)?;
         if may_remove { Ok(channel.clone()) } else { Err(Refusal::AdminNeeded.into()) }
+    }
+
+    fn check_limits(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Result<(), Failure> {
+        let needs_admin = !Feature::CreatorsRemove.is_in(version) && !self.channel.is_private() && self.member != *user;
+        require(!needs_admin || accounts::is_admin(store, user)?, Refusal::AdminNeeded)
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let Self { channel, member } = self;
         self.validate(context.store, context.user)?;
+        self.check_limits(context.store, context.user, context.version)?; // The oldest entries have no other check of limits.
         dismiss(context, channel, member)?;
         Ok(context.done())
     }
