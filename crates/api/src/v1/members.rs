@@ -104,7 +104,7 @@ impl Endpoint for Add {
 }
 
 parameters! {
-    /// Removes a member from a channel. Everybody may leave. A private channel's creator and admins also remove others.
+    /// Removes a member from a channel. Everybody may leave. The channel's creator and admins also remove others.
     pub(super) struct Remove {
         /// The channel's name.
         channel: ChannelName,

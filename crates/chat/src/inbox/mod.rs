@@ -19,6 +19,7 @@ pub mod reads;
 pub mod reminders;
 pub mod rules;
 pub(crate) mod sources;
+pub mod unread_threads;
 
 #[cfg(test)]
 mod later_tests;

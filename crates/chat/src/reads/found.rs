@@ -35,6 +35,7 @@ use crate::imports::reads::ImportAnswer;
 use crate::inbox::reads::{Summary, ThreadState};
 use crate::inbox::reminders::LaterMarks;
 use crate::inbox::rules::Reason;
+use crate::inbox::unread_threads::UnreadThreads;
 use crate::jobs::{Job, JobName, Receiver, Waiting};
 use crate::later::Scheduled;
 use crate::later::reads::ScheduledPage;
@@ -258,6 +259,7 @@ found! {
     /// The page is not the caller's, and exceeds `CHANGED_PAGE_BYTES_MAX`.
     TooLarge(),
     ListingPage(ListingPage) as plain,
+    UnreadThreads(UnreadThreads) as plain,
 }
 
 impl Found {

@@ -42,6 +42,7 @@ pub use crate::inbox::keywords::ReadKeywords;
 pub use crate::inbox::past::ReadMentions;
 pub use crate::inbox::reads::*;
 pub use crate::inbox::reminders::{LaterMarks, ReadLaterMarks};
+pub use crate::inbox::unread_threads::{ReadUnreadThreads, UnreadThread, UnreadThreads};
 pub use crate::jobs::{ReadJobs, ReadWaiting};
 pub use crate::later::reads::*;
 pub use crate::leavers::loose_tokens::{LooseTokens, ReadLooseTokens};
@@ -354,6 +355,7 @@ reads! {
     PageUnlessKnown(ReadPageUnlessKnown) since 14 unsimulated,
     ListingPage(ReadListingPage) since 14 unsimulated,
     ListingsWithAddress(ReadListingsWithAddress) since 14 unsimulated,
+    UnreadThreads(ReadUnreadThreads) since 14 unsimulated,
 }
 
 impl Query {

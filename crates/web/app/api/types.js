@@ -2855,6 +2855,23 @@
 
 /**
  * @typedef {{
+ *   channel: string,
+ *   count: number,
+ *   first: Id,
+ *   last: Id,
+ *   thread: Id,
+ * }} UnreadThread
+ */
+
+/**
+ * @typedef {{
+ *   has_more: boolean,
+ *   threads: Array<UnreadThread>,
+ * }} UnreadThreadList
+ */
+
+/**
+ * @typedef {{
  *   file: Attachment,
  * }} UploadedFile
  */

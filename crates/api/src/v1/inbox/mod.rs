@@ -28,6 +28,7 @@ pub(super) fn routes() -> Vec<Route> {
         Route::of::<Inbox>(),
         Route::of::<threads::SetThreadRead>(),
         Route::of::<threads::ListThreads>(),
+        Route::of::<threads::ListUnreadThreads>(),
         Route::of::<threads::GetFollow>(),
         Route::of::<threads::Follow>(),
         Route::of::<threads::Unfollow>(),

@@ -1,8 +1,10 @@
-//! The threads that the caller follows, and how far the caller has read them.
+//! The threads that the caller follows or has not read, and how far the caller has read them.
 
 use super::OwnList;
 use actix_web::http::Method;
-use lockstep_chat::{Annotated, FollowThread, MarkThreadRead, MarkThreadUnread, ReadThreadState, ReadThreads};
+use lockstep_chat::{
+    Annotated, FollowThread, MarkThreadRead, MarkThreadUnread, ReadThreadState, ReadThreads, ReadUnreadThreads,
+};
 use lockstep_gateway::endpoint::values::{Cursor, Limit};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::Code;
@@ -23,6 +25,9 @@ parameters! {
         /// The `next` of the previous page.
         cursor: Cursor,
     }
+
+    /// Lists the threads with unread replies in the caller's conversations, also those that the caller does not follow.
+    pub(super) struct ListUnreadThreads {}
 
     /// Tells whether the caller follows a thread, and how far the caller has read it.
     pub(super) struct GetFollow {
@@ -86,6 +91,46 @@ impl Endpoint for ListThreads {
         let last = page.messages.last().and_then(|last| Some(by_id.get(&last)?.active_at));
         let next = OwnList::Threads.cursor(if page.has_more { page.stopped_at.or(last) } else { None });
         Reply::of(&ThreadPage { threads: threads.collect(), next, has_more: page.has_more })
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+struct UnreadThread {
+    channel: String,
+    /// The id of the first message.
+    thread: Id,
+    /// The oldest unread reply.
+    first: Id,
+    /// The newest unread reply.
+    last: Id,
+    /// The number of unread replies.
+    count: u32,
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct UnreadThreadList {
+    threads: Vec<UnreadThread>,
+    /// Whether a limit has left replies out.
+    has_more: bool,
+}
+
+impl Endpoint for ListUnreadThreads {
+    const SPEC: Spec = Spec::new("unread_threads", Method::GET, "/v1/threads/unread", Rights::Read);
+    type Body = ();
+    type Answer<'a> = UnreadThreadList;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let user = context.me()?;
+        let read = context.caller.asks_as(&user, ReadUnreadThreads { user: user.clone() });
+        let found = context.api.service.read_or_empty(read).await?;
+        let threads = found.threads.into_iter().map(|one| UnreadThread {
+            channel: one.channel.to_string(),
+            thread: Id(one.thread),
+            first: Id(one.first),
+            last: Id(one.last),
+            count: one.count,
+        });
+        Reply::of(&UnreadThreadList { threads: threads.collect(), has_more: found.has_more })
     }
 }
 
