@@ -133,7 +133,7 @@ fn pasted_links_and_the_limit(ada: &mut Writer) {
 
     ada.until("a long text", r#"field.value = "a".repeat(40001); return field.dispatchEvent(new Event("input"))"#);
     ada.browser.type_keys(&ENTER.to_string());
-    let refused = r#"return field.value.length === 40001 && field.closest(".write").innerText.includes("Remove 1.")"#;
+    let refused = r#"return field.value.length === 40001 && field.closest(".write").innerText.includes("has 40,001")"#;
     ada.until("the limit", refused);
 }
 

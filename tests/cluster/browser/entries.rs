@@ -95,7 +95,8 @@ fn menus_and_admin_have_few_entries() {
             (&items.as_array().expect("a list")[..4], &items[5]),
             (&own.map(Value::from)[..], &json!("Sign out"))
         );
-        let team = ["All unread", "Starred", "People", "Browse channels", "Custom emoji", "Invite people", "Admin"];
+        let filter = "Show only unread conversations";
+        let team = [filter, "Starred", "People", "Browse channels", "Custom emoji", "Invite people", "Admin"];
         assert_eq!(items_of(ada, ".sidebar .switch"), json!(team));
 
         the_menu_of_a_channel_fits_a_phone(ada);

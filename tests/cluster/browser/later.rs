@@ -2,6 +2,7 @@
 
 mod catching_up;
 mod done;
+mod everyday;
 mod sections;
 mod timers;
 

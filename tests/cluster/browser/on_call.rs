@@ -169,6 +169,28 @@ fn answer_on_a_phone(bob: &mut Audit, team: &OnCall) {
     bob.browser.click_with_mouse(ready(WHOLE_SCREEN, "Acknowledge"));
     bob.browser.wait_for_no("dialog");
     has(&team.alert(&second)["acknowledged"], json!({ "user": "bob", "way": "page" }));
+    bob.browser.until("the alert's thread", &format!("return location.search === '?thread={second}'"));
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver, and Python's axe-playwright-python"]
+fn the_command_for_a_script_opens_an_alert() {
+    let team = OnCall::start(SMALL_WITH_EDITS);
+    let mut ada = Audit::start();
+    arrive(&mut ada.browser, &team.cluster, "ada", "/alerts/teams/ops");
+    ada.browser.click(button("Add a source"));
+    ada.browser.until(
+        "the choice",
+        "const kind = document.querySelector('dialog [name=kind]'); return kind && (kind.value = 'script')",
+    );
+    ada.browser.click(button("Create"));
+    inspect(&mut ada, "on-call-script", "[data-testid=source-address]");
+
+    let command = ada.browser.wait_for("dialog [data-testid=secret]");
+    let address = json!(command.split(' ').nth(1).expect("an address"));
+    let event: serde_json::Value = serde_json::from_str(command.split('\'').nth(3).expect("a body")).expect("JSON");
+    assert_eq!(team.cluster.insist(&Request::with_body("POST", path_of(&address), &event)).status, 202);
+    finish(ada);
 }
 
 #[test]

@@ -152,7 +152,9 @@ fn a_token_needs_the_password_and_a_new_password_offers_to_revoke_it() {
     ada.until("a refusal", r#"return document.querySelector("dialog [role=alert]:not([hidden])")?.innerText"#);
     picture(&mut ada, "own-password");
     ada.fill(field("own-password", "password"), PASSWORD);
-    assert!(text(&mut ada, "secret").contains("Bearer lst_"));
+    assert!(text(&mut ada, "secret").starts_with("lst_"));
+    picture(&mut ada, "new-token");
+    assert!(operator(&cluster, &["token", "list", "ada"]).to_string().contains(r#""scope":"post""#));
     ada.type_keys(&ESCAPE.to_string());
 
     let programs = || operator(&cluster, &["token", "list", "ada"]).to_string().matches(r#""program""#).count();

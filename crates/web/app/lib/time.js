@@ -1,18 +1,27 @@
 // Times and days, as the page writes them.
 
 import { language, locale, t } from "./language.js";
+import { signal } from "./signal.js";
 
 /** @typedef {Date | string | number} Moment */
 
 /** English also serves people whose language the page lacks, so its clock follows any language of the browser. */
 export const clockLocale = language === "en" ? undefined : locale;
 
+/** The user's choice of a 12-hour or a 24-hour clock. Without one, the locale decides. */
+export const hourCycle = signal(/** @type {"h12" | "h23" | undefined} */ (undefined));
+
 /** A format takes milliseconds to make, so it is made when it is needed. @param {Intl.DateTimeFormatOptions} options */
 function format(options) {
-  /** @type {Intl.DateTimeFormat | undefined} */
-  let made;
-  return (/** @type {Moment} */ at) =>
-    (made ??= new Intl.DateTimeFormat(options.hour ? clockLocale : locale, options)).format(new Date(at));
+  /** @type {Map<string | undefined, Intl.DateTimeFormat>} */
+  const made = new Map();
+  return (/** @type {Moment} */ at) => {
+    const cycle = options.hour || options.timeStyle ? hourCycle.value : undefined;
+    const known = made.get(cycle) ??
+      new Intl.DateTimeFormat(options.hour ? clockLocale : locale, { ...options, hourCycle: cycle });
+    made.set(cycle, known);
+    return known.format(new Date(at));
+  };
 }
 
 /** "9:41 AM" */

@@ -11,6 +11,8 @@ const WATCH_EVERY_MS = 30_000;
 /** Those who do not see the cluster's health need only its machines, which seldom change. */
 const GATEWAYS_AGE_MAX_MS = 7 * 86_400_000;
 const NODES_AGE_MAX_MS = 600_000;
+/** A gateway may answer with a state of this age. */
+const CLUSTER_AGE_MS = 2_000;
 
 let askedAt = 0;
 
@@ -53,6 +55,10 @@ export function countNodes() {
   if (Date.now() - askedAt > NODES_AGE_MAX_MS) loadCluster();
   return cluster.value?.nodes.length ?? 0;
 }
+
+/** Whether the cluster had several replicas after this time. Each replica has all earlier messages. @param {number} at */
+export const hasReplicasSince = (at) =>
+  gatewaysAt.value > at + CLUSTER_AGE_MS && (cluster.value?.view?.replicas.length ?? 0) > 1;
 
 export function watchHealth() {
   const watch = () => {

@@ -31,6 +31,7 @@ import { learnPerson, refreshPerson, UNSET } from "./people.js";
 import { confirmed, hasOnCall, isGuest, isShared, loadSession, loadTeam, me, restart } from "./session.js";
 import { endTyping } from "./signals.js";
 import { arrivesWith } from "./streams.js";
+import { renewThreadStates } from "./thread-reads.js";
 import { addMessage, countArrival, dropTimelines, resetTimelines } from "./timelines.js";
 import { hasUnread, hearOfMention, hearOfNewest, hearOfRead, markRead } from "./unread.js";
 /** @import { Channel, Event, Message } from "../api/types.js" */
@@ -157,6 +158,7 @@ export function hearEvent(event) {
   else if (type === "group_changed") loadGroupsSoon();
   else if (channel) hearChannel(event, channel);
   if (changesInbox(event)) loadInbox();
+  if (type === "inbox_changed") renewThreadStates();
   for (const hear of [...listeners]) guarded(() => hear(heard));
 }
 
@@ -174,4 +176,5 @@ export function hearReset() {
   loadOwn();
   channels.keys().forEach(refreshChannel);
   resets.value += 1;
+  renewThreadStates();
 }

@@ -14,6 +14,7 @@ import { defineAction, Guesses } from "./queue.js";
 import { readThrough, unreadAgain } from "./read-through.js";
 import { isShared } from "./session.js";
 import { isGrowing } from "./streams.js";
+import { threadReads } from "./thread-reads.js";
 import { findNewest, justBefore, markRead, mentionsIn, onStoredRead, readUpTo, unread } from "./unread.js";
 /** @import { InboxPage, InboxSummary, Level, NewItem } from "../api/types.js" */
 /** @import { Kind } from "./queue.js" */
@@ -177,10 +178,19 @@ const THREAD_READ = {
 };
 const setThreadRead = defineAction("thread-read", THREAD_READ);
 
-/** @param {string} thread @param {string} id the last reply that the user has seen */
+/** @param {string} thread @param {string} id */
+const newUpTo = (thread, id) =>
+  newItems.value.filter((item) => item.thread === thread && item.id <= id && !item.edited).map((item) => item.id);
+
+/** Stores a thread's position, also one that moves back, and also if the user does not follow. @param {string} thread @param {string} id */
+export function setThreadPosition(thread, id) {
+  threadReads.set(thread, id);
+  setThreadRead({ thread, id, ids: newUpTo(thread, id) });
+}
+
+/** Ends the items of a thread, if it has any. @param {string} thread @param {string} id the last reply that the user has seen */
 export function markThreadRead(thread, id) {
-  const seen = newItems.value.filter((item) => item.thread === thread && item.id <= id && !item.edited);
-  if (seen.length) setThreadRead({ thread, id, ids: seen.map((item) => item.id) });
+  if (newUpTo(thread, id).length) setThreadPosition(thread, id);
 }
 
 /** Whether the summary may lack older ones of these items. @param {(item: NewItem) => boolean} isOne */

@@ -33,11 +33,11 @@ fn a_mention_at_the_end_of_a_long_text_stays_until_it_was_on_the_screen() {
     team.say("general", "hello");
     team.join("general");
     team.leave();
-    let ids = [38, 60].map(|lines| {
+    let ids = [19, 60].map(|lines| {
         let before = team.say("general", "@ada the log follows");
         (before, team.say("general", &format!("{}@ada please look", "a line of the log\n".repeat(lines))))
     });
-    team.ada.look_like(Look { height: 600, ..LAPTOP });
+    team.ada.look_like(Look { height: 420, ..LAPTOP });
     team.open("/c/general");
     for (before, long) in &ids {
         // The long text fills the screen, so it would have its half second together with its neighbour.

@@ -1,6 +1,7 @@
 //! Threads, All unread, past mentions, and what Done does to a conversation.
 
 use super::{Team, button_beside, inspect, link, wait_for_texts};
+use crate::support::browser::ENTER;
 use crate::support::element::{button, css};
 use crate::support::gate::eventually;
 use serde_json::{Value, json};
@@ -116,4 +117,96 @@ fn deleted_messages_leave_all_unread_and_threads() {
     audit.browser.open(&open("/threads"));
     audit.browser.wait_for("[data-testid=threads] .empty");
     wait_for_texts(&mut audit, TEXTS, &[]);
+}
+
+fn unread_threads(team: &Team) -> usize {
+    team.bob().does("GET", "/v1/threads/unread", &Value::Null)["threads"].as_array().expect("a list").len()
+}
+
+/// Bob has read a message of ada in this channel, and does not follow its thread.
+fn old_thread(team: &Team, channel: &str, text: &str) -> String {
+    let id = team.say(channel, text);
+    team.bob().does("PUT", &format!("/v1/channels/{channel}/read?id={id}"), &Value::Null);
+    id
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver, and Python's axe-playwright-python"]
+fn all_unread_shows_each_of_150_messages_in_12_channels_and_20_threads() {
+    let (team, mut audit) = Team::start();
+    let channels = Vec::from_iter((0..12).map(|number| format!("team-{number}")));
+    for channel in &channels {
+        team.bob().does("PUT", &format!("/v1/channels/{channel}"), &Value::Null);
+        team.bob().does("POST", &format!("/v1/channels/{channel}/members"), &json!({ "handle": "bob" }));
+    }
+
+    // The last two channels have nothing new but replies.
+    let mut threads = Vec::from_iter(channels.iter().map(|channel| (channel, old_thread(&team, channel, "Old"))));
+    for number in 0..106 {
+        let channel = &channels[number % 10];
+        let id = team.say(channel, &format!("news {number}"));
+        threads.extend((number < 8).then_some((channel, id)));
+    }
+    for (number, (channel, thread)) in (106..150).zip(threads.iter().cycle()) {
+        team.ada().posts(channel, &json!({ "text": format!("news {number}"), "thread": thread }));
+    }
+
+    audit.browser.click(link("/unread"));
+    let shown = r#"return new Set(document.querySelector(".inbox")?.innerText.match(/news \d+/g)).size === 150"#;
+    audit.browser.until("all new messages", shown);
+    audit.browser.click(button("Mark all as read"));
+    audit.browser.click("[data-testid=confirm] .primary");
+    audit.browser.wait_for(css("[data-testid=unread] .empty"));
+    eventually("no unread thread", || (unread_threads(&team) == 0).then_some(()));
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver, and Python's axe-playwright-python"]
+fn a_thread_in_all_unread_takes_a_reply_and_a_reaction_and_marking_it_can_be_undone() {
+    let (team, mut audit) = Team::start();
+    let thread = old_thread(&team, "design", "Which cover?");
+    let reply = team.ada().posts("design", &json!({ "text": "The red one", "thread": thread }));
+    let lunch = team.say("general", "Lunch?");
+    team.ada().posts("general", &json!({ "text": "At noon", "thread": lunch }));
+    team.say("general", "The build is green");
+    team.ada().does("PUT", &format!("/v1/messages/{reply}/reactions?name=eyes"), &Value::Null);
+    let general = ["Lunch?", "At noon", "The build is green"];
+    let all = [&["Which cover?", "The red one"][..], &general].concat();
+    const SHOWN: &str = ".inbox [data-testid=text]";
+
+    audit.browser.click(link("/unread"));
+    wait_for_texts(&mut audit, SHOWN, &all);
+    inspect(&mut audit, "all-unread-threads", "[data-thread] .message");
+    audit.browser.click(button_beside("The red one", "Mark as read"));
+    wait_for_texts(&mut audit, SHOWN, &general);
+    eventually("one unread thread", || (unread_threads(&team) == 1).then_some(()));
+    audit.browser.click(button("Undo"));
+    wait_for_texts(&mut audit, SHOWN, &[&general[..], &all[..2]].concat());
+    eventually("both unread threads", || (unread_threads(&team) == 2).then_some(()));
+
+    audit.browser.click("[data-testid=reaction][data-name=eyes]");
+    audit.browser.wait_for("[data-testid=reaction][data-count='2']");
+    audit.browser.click(button_beside("The red one", "Reply in thread"));
+    audit.browser.wait_for("[data-thread] [data-testid=composer]:focus");
+    audit.browser.type_keys(&format!("Agreed{ENTER}"));
+    eventually("the reply in its thread", || {
+        let replies = team.ada().does("GET", &format!("/v1/messages/{thread}/replies"), &Value::Null);
+        replies.to_string().contains("Agreed").then_some(())
+    });
+    wait_for_texts(&mut audit, "[data-group=design] [data-testid=text]", &["Which cover?", "The red one", "Agreed"]);
+    audit.finish();
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver, and Python's axe-playwright-python"]
+fn a_channel_marks_a_thread_with_new_replies_until_it_is_read() {
+    let (team, mut audit) = Team::start();
+    let thread = old_thread(&team, "design", "Which cover?");
+    team.ada().posts("design", &json!({ "text": "The red one", "thread": thread }));
+
+    audit.browser.open(&format!("http://{}/c/design", team.cluster.client_ports[0]));
+    audit.browser.click(css("[data-testid=replies]").showing("New replies"));
+    audit.browser.wait_for_no("[data-testid=replies] .fresh");
+    eventually("the stored position", || (unread_threads(&team) == 0).then_some(()));
+    assert_eq!(team.bob().does("GET", &format!("/v1/messages/{thread}/follow"), &Value::Null)["following"], false);
 }

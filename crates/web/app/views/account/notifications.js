@@ -5,10 +5,10 @@ import { pushError, ringDevice } from "../../install/push.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { t } from "../../lib/language.js";
-import { wantsNotifications } from "../../store/preferences.js";
+import { playsSound, wantsNotifications } from "../../store/preferences.js";
 import { isShared } from "../../store/session.js";
 import { ErrorNote } from "../ui/form.js";
-import { FactRow, Setting } from "../ui/setting.js";
+import { FactRow, ofBrowser, Setting } from "../ui/setting.js";
 import { Devices } from "./devices.js";
 import { Email } from "./email.js";
 import { InstallButton } from "./install.js";
@@ -79,6 +79,14 @@ function NotificationChoice() {
   ];
 }
 
+const Sound = () =>
+  h(Setting, {
+    ...ofBrowser("sound", playsSound),
+    kind: "switch",
+    label: t("Play a sound"),
+    hint: t("For notifications while Lockstep is open. Calls and alerts ring in any case."),
+  });
+
 function Installation() {
   const text = isInstalled()
     ? t("It is installed.")
@@ -89,7 +97,7 @@ function Installation() {
 }
 
 export const NotificationSettings = () => [
-  setting(t("Notifications"), t("For this browser."), h(NotificationChoice, null)),
+  setting(t("Notifications"), t("For this browser."), h(NotificationChoice, null), h(Sound, null)),
   setting(t("Install the app"), null, h(Installation, null)),
   isShared() && [
     setting(

@@ -55,4 +55,9 @@ export const Data = () => [
     command(t("From Mattermost. Add --dry-run for a preview:"), COMMANDS.importMattermost),
   ),
   setting(t("Export|noun"), null, command(t("All public channels, in Slack's format:"), COMMANDS.exportSlack)),
+  setting(
+    t("Retention"),
+    t("Messages stay forever, unless their channel has a retention period."),
+    command(t("Delete the messages of a channel after 30 days:"), COMMANDS.retain),
+  ),
 ];

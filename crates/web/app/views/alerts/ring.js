@@ -8,7 +8,7 @@ import { plural, t } from "../../lib/language.js";
 import { answerAll, answerTest, followAlerts, ownRings } from "../../store/alerts.js";
 import { labelOf } from "../../store/channels.js";
 import { ringsAloud } from "../../store/on-call.js";
-import { channelPath } from "../../store/router.js";
+import { channelPath, go } from "../../store/router.js";
 import { teamName } from "../../store/session.js";
 import { announceInDialog } from "../ui/announce.js";
 import { openLayer } from "../ui/layer.js";
@@ -36,6 +36,12 @@ const marksOf = ({ id, alert }) => ({
 
 /** @param {AlertRing} ring */
 const answer = ({ id, alert }) => alert ? act(alert, "acknowledge") : answerTest(id);
+
+/** A phone would otherwise return to a screen without a sign of the alert. @param {AlertRing} ring */
+async function answerAndOpen(ring) {
+  await answer(ring);
+  if (ring.alert) go(alertPath(ring.alert));
+}
 
 function silencer() {
   const label = t("Silence this device");
@@ -127,7 +133,7 @@ function wholeScreen() {
       h("p", null, alert ? turnWords(alert) : t("To test a device, acknowledge on that device, not here.")),
       h(
         RingButton,
-        { ring: ring.id, class: "button l primary", run: () => answer(ring) },
+        { ring: ring.id, class: "button l primary", run: () => answerAndOpen(ring) },
         icon("check"),
         t("Acknowledge"),
       ),

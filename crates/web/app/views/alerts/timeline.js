@@ -35,8 +35,11 @@ function tellStep({ type, user, people, ways, target, step, round }) {
   ]);
 
   if (type === "skipped") {
-    const reason = names ? t("No device can ring {names}", { names }) : t("Nobody can be rung");
-    return ["mute", rich("<b>Skipped</b> step {step}", { b, step }), dotted([reason, note])];
+    if (!names) {
+      return ["mute", rich("<b>Skipped</b> step {step}", { b, step }), dotted([t("Nobody can be rung"), note])];
+    }
+    const reason = t("No device can ring {names}", { names });
+    return ["mute", rich("Step {step} rang <b>only the open web app</b>", { b, step }), dotted([reason, note])];
   }
   if (step !== 1) return ["escalate", rich("Escalated to <b>{names}</b>", { b, names }), note];
   if (target === "on_call") return ["ring", rich("Rang <b>{names}</b>, on call", { b, names }), note];

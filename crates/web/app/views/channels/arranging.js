@@ -8,7 +8,7 @@ import { levelOf, setLevel, summary } from "../../store/inbox.js";
 import { added, conversationMoved, isAutomatic, patched, removed, sectionMoved } from "../../store/layout.js";
 import { sections, sectionTitle, stored } from "../../store/sidebar.js";
 import { hasUnread } from "../../store/unread.js";
-import { markConversationRead } from "./mark-read.js";
+import { markConversationRead, markSectionRead } from "./mark-read.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
 import { Field, Form } from "../ui/form.js";
 import { chosenMark, openMenu } from "../ui/menu.js";
@@ -79,6 +79,9 @@ export function openSectionMenu(anchor, id) {
   openMenu(anchor, {
     label: title,
     items: [
+      section.keys.some(hasUnread) &&
+      { label: t("Mark section as read"), icon: "check", run: () => markSectionRead(section.keys) },
+      "-",
       isOwn && { label: t("Rename"), icon: "edit", run: rename },
       ...steps(shown.map((one) => one.id), id, (next) => move(sectionMoved(id, next))),
       "-",

@@ -42,3 +42,15 @@ export async function markConversationRead(key, marker) {
   if (edited.length) markDone(edited.map(({ id }) => id));
   marker?.release();
 }
+
+/** Asks once for all conversations of a section. @param {string[]} keys */
+export async function markSectionRead(keys) {
+  const ends = keys.map((key) => unread.peek(key)?.newest ?? "");
+  if (keys.some((key) => mentionsIn(key) > countIn(key)) && !isOffline()) await loadInbox();
+
+  const unseen = newItems.value.filter((item) =>
+    isCounted(item) && !item.edited && keys.some((key) => isShownIn(item, key))
+  );
+  if (unseen.length && !await mayHide(unseen.length)) return;
+  keys.forEach((key, at) => markRead(key, ends[at]));
+}

@@ -6,8 +6,8 @@ import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { plural, t } from "../../lib/language.js";
-import { isDirect, labelOf } from "../../store/channels.js";
-import { nameOf, searchPeople } from "../../store/people.js";
+import { isDirect, isPrivate, labelOf } from "../../store/channels.js";
+import { isGuestAccount, nameOf, searchPeople } from "../../store/people.js";
 import { isAdmin, me } from "../../store/session.js";
 import { openWider } from "../people/direct.js";
 import { openProfile } from "../people/profile.js";
@@ -89,13 +89,19 @@ async function readMembers(key, q, cursor, signal) {
 }
 
 /** @param {string} key @param {string} handle */
+function effectOfRemoval(key, handle) {
+  const values = { name: handle, channel: labelOf(key) };
+  if (!isPrivate(key) && !isGuestAccount(handle)) {
+    return t("{channel} is public, so everybody in the team can still read it, and join it again.", values);
+  }
+  return handle === "webhook"
+    ? t("The webhooks of {channel} can no longer post.", values)
+    : t("{name} can no longer read {channel}.", values);
+}
+
+/** @param {string} key @param {string} handle */
 async function remove(key, handle) {
-  const question = {
-    title: t("Remove {name}?|person", { name: nameOf(handle) }),
-    text: handle === "webhook"
-      ? t("The webhooks of {channel} can no longer post.", { channel: labelOf(key) })
-      : t("{name} can no longer read {channel}.", { name: handle, channel: labelOf(key) }),
-  };
+  const question = { title: t("Remove {name}?|person", { name: nameOf(handle) }), text: effectOfRemoval(key, handle) };
   if (!await confirmed({ ...question, action: t("Remove"), danger: true })) return;
   await attempt(request("DELETE", withQuery(`${channelApi(key)}/members`, { user: handle })));
 }

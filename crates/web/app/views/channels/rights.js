@@ -1,7 +1,7 @@
 // The actions on a channel that the page offers to the user. The server has the last word.
 
 import { t } from "../../lib/language.js";
-import { channel, isDirect, isPrivate, partnersOf } from "../../store/channels.js";
+import { channel, isDirect, partnersOf } from "../../store/channels.js";
 import { isJoined } from "../../store/joined.js";
 import { nameOf, person } from "../../store/people.js";
 import { isAdmin, isGuest, isShared, me, session } from "../../store/session.js";
@@ -27,7 +27,7 @@ export const mayWiden = (key) =>
   partnersOf(key).some((handle) => handle !== me() && person(handle).kind !== "bot");
 
 /** @param {string} key */
-export const mayRemovePeople = (key) => isPrivate(key) && !isDirect(key) && isInCharge(key);
+export const mayRemovePeople = (key) => isShared() && !isDirect(key) && isInCharge(key);
 
 /** Why the user cannot write in a conversation, or nothing. @param {string} key */
 export function whyClosed(key) {

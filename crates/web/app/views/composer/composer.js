@@ -30,6 +30,7 @@ import { commandFailure, CommandLine, forgetFailure, isCommand, isPaging, keyOf,
 import { lengthError, TextField } from "./field.js";
 import { appendLines } from "./format.js";
 import { Formats, tool } from "./formats.js";
+import { useLongPaste } from "./long-paste.js";
 import { questionBefore, textToSend } from "./outgoing.js";
 import { emojiButton, insert } from "./tools.js";
 import { prepareRecording } from "./voice/entrance.js";
@@ -262,6 +263,7 @@ function Box(props) {
   const { Recorder, record, onClose } = useVoice(field);
 
   const { text } = draft(place);
+  const { notePaste, offer } = useLongPaste(place, field, text);
   const reason = whyClosed(channel);
   const isClosed = Boolean(reason);
   const error = draftError(place);
@@ -286,7 +288,11 @@ function Box(props) {
     },
     onSubmit: submit,
     onKey: (event) => field.current && leave(event, field.current, isClosed ? undefined : onUp),
-    onPaste: (event) => isClosed || pasteFiles(place, event),
+    onPaste: (event) => {
+      if (isClosed) return;
+      pasteFiles(place, event);
+      notePaste(event);
+    },
   });
 
   const agent = (thread || statusesIn(channel).length > 0) && agentViews();
@@ -300,7 +306,7 @@ function Box(props) {
       { class: "tools" },
       buttons(place, field, sendLater),
       canRecord() &&
-        tool(t("Record a voice message"), "microphone", record, { class: canSend ? "tool wide-only" : "tool" }),
+        tool(t("Record a voice message"), "microphone", record, { class: canSend ? "tool wide-only" : "tool record" }),
       thread && alsoBox(channel, broadcast, setBroadcast),
       tool(t("Send"), "send", submit, { class: "tool send", disabled: !canSend }),
       sendLater && tool(t("Send later"), "down", (event) => sendLater(event.currentTarget), LATER_BUTTON),
@@ -308,6 +314,7 @@ function Box(props) {
     thread && agent && onShow && h(agent.Meanwhile, { place, isWriting: Boolean(text), onShow: showReply }),
     showsFormats.value && h(Formats, { field }),
     h("div", { class: "attached" }, h(Tray, { place })),
+    !isCommand(text) && offer,
     h(CommandLine, { place }),
     h("p", { class: "error-line", role: "status" }, error || commandFailure(place)),
   ];

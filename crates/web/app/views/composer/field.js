@@ -3,12 +3,12 @@
 import { isTouch } from "../../lib/device.js";
 import { flush, h } from "../../lib/dom.js";
 import { useId, useLayoutEffect, useRef } from "../../lib/hooks.js";
-import { plural, showNumber } from "../../lib/language.js";
+import { showNumber, t } from "../../lib/language.js";
 import { lazy } from "../../lib/lazy.js";
 import { signal } from "../../lib/signal.js";
 import { enterKey, plainField } from "../../store/preferences.js";
 import { escape, isInCodeBlock } from "../../text/escape.js";
-import { forClipboard } from "../../text/guards.js";
+import { forClipboard, withoutGuards } from "../../text/guards.js";
 import { apply } from "./apply.js";
 import { continueList } from "./format.js";
 import { applyFormat, formatOf } from "./formats.js";
@@ -26,17 +26,16 @@ const richModule = lazy(() => import("./rich/field.js"), "views/composer/rich/ri
 const isPainted = signal(false);
 isPainted.subscribe(() => [pasteModule(), indentModule()]);
 
-/** The sentence for a text above the server's limit, else "". @param {string} text */
+/** The server counts the invisible guards and the escapes, too. @param {string} text */
 export function lengthError(text) {
   const sent = escape(text);
-  const excess = sent.length > CHARACTERS_MAX ? [...sent].length - CHARACTERS_MAX : 0;
-  if (excess <= 0) return "";
-  return plural(
-    excess,
-    "A message has at most {max} characters. Remove {count}.",
-    "A message has at most {max} characters. Remove {count}.",
-    { max: showNumber(CHARACTERS_MAX) },
-  );
+  if (sent.length <= CHARACTERS_MAX || [...sent].length <= CHARACTERS_MAX) return "";
+
+  const count = [...withoutGuards(text)].length;
+  const max = showNumber(CHARACTERS_MAX);
+  return count > CHARACTERS_MAX
+    ? t("This text has {length} characters. A message has at most {max}.", { length: showNumber(count), max })
+    : t("With its formatting, this text is longer than the {max} characters of a message.", { max });
 }
 
 /** @param {Field} field */

@@ -195,7 +195,7 @@ function Jump({ reader }) {
 /** @param {{ reader: Reader }} props */
 function UnreadAbove({ reader }) {
   const { marker } = reader;
-  useEffect(() => reader.hearOfPosition(), [marker.position, marker.items.length]);
+  useEffect(() => reader.hearOfPosition(), [marker.position, marker.unfollowedPosition, marker.items.length]);
   const code = marker.hasUnreadAbove.value && news();
   return code && h(code.UnreadAbove, { reader });
 }

@@ -2,12 +2,21 @@
 
 import { plural } from "../../lib/language.js";
 import { signal } from "../../lib/signal.js";
-import { markDone, markThreadRead, mayBeCut, newItems, skipUnread, undoDone } from "../../store/inbox.js";
+import {
+  markDone,
+  markThreadRead,
+  mayBeCut,
+  newItems,
+  setThreadPosition,
+  skipUnread,
+  undoDone,
+} from "../../store/inbox.js";
 import { isJoined } from "../../store/joined.js";
 import { mentionsMe } from "../../store/mentions.js";
-import { isGone, peekMessage } from "../../store/messages.js";
+import { heldMessage, isGone, peekMessage } from "../../store/messages.js";
 import { me } from "../../store/session.js";
 import { isGrowing } from "../../store/streams.js";
+import { newRepliesAfter, visitedFrom } from "../../store/thread-reads.js";
 import {
   hasUnread,
   justBefore,
@@ -71,6 +80,7 @@ export class Marker {
 
   /** Puts the line at the read position, and gives that. */
   begin() {
+    if (this.isKept) visitedFrom.set(this.key, readUpTo(this.key));
     return this.newFrom.value = this.known = this.position;
   }
 
@@ -145,11 +155,18 @@ export class Marker {
     return !isStale && this.#seen.advance({ ids: ids.filter((id) => id <= completeTo), isAtStart }, position, isOld);
   }
 
+  /** The position in a thread that the user does not follow, if it has new replies. */
+  get unfollowedPosition() {
+    const first = this.timeline.thread && heldMessage(this.timeline.thread);
+    return first ? newRepliesAfter(first) : null;
+  }
+
   #readThread() {
     const { timeline: { thread }, position } = this;
-    const next = thread && position && this.#advance(position);
+    const from = position ?? this.unfollowedPosition;
+    const next = thread && from && this.#advance(from);
     // A refused write brings the items back, and must not be repeated without end.
-    if (next && next !== this.#told) markThreadRead(thread, this.#told = next);
+    if (next && next !== this.#told) (position ? markThreadRead : setThreadPosition)(thread, this.#told = next);
     this.known = this.position;
   }
 

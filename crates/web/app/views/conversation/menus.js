@@ -43,7 +43,7 @@ const QUICK_MAX = 5;
 /** The message itself and the quick reactions, where there is no toolbar. @param {Message} message @param {() => void} close */
 function head(message, close) {
   const receipt = message.copies
-    ? h("span", { class: "receipt" }, icon("copies"), storedOn(message.copies))
+    ? h("span", { class: "receipt" }, icon("copies"), storedOn({ copies: message.copies, storedAt: message.storedAt }))
     : undefined;
   const pick = () => {
     close();

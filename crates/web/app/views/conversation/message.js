@@ -8,7 +8,7 @@ import { plural, rich, t } from "../../lib/language.js";
 import { lazy } from "../../lib/lazy.js";
 import { showClock, showWhole } from "../../lib/time.js";
 import { statusesIn } from "../../store/agents.js";
-import { countNodes } from "../../store/connection.js";
+import { countNodes, hasReplicasSince } from "../../store/connection.js";
 import { hasUnsavedEdit } from "../../store/edits.js";
 import { isSaved, reminderOf } from "../../store/later.js";
 import { mentionsMe } from "../../store/mentions.js";
@@ -40,14 +40,16 @@ const times = lazy(() => import("../times/when.js"));
 /** A list loads it ahead, so that the first toolbar shows at once. */
 export const toolbar = lazy(() => import("./toolbar.js"), "views/conversation/toolbar.css");
 
-/** One copy is a warning only if the cluster should have more. @param {number} copies */
-const lacksCopy = (copies) => copies === 1 && countNodes() > 1;
+/** @typedef {{ copies: number, storedAt?: number }} Stored */
 
-/** @param {number} copies */
-export const storedOn = (copies) =>
-  copies > 1
-    ? plural(copies, "Stored on {count} copy", "Stored on {count} copies")
-    : lacksCopy(copies)
+/** One copy is a warning only if the cluster should have more, and has not made them since. @param {Stored} stored */
+const lacksCopy = ({ copies, storedAt = 0 }) => copies === 1 && countNodes() > 1 && !hasReplicasSince(storedAt);
+
+/** @param {Stored} stored */
+export const storedOn = (stored) =>
+  stored.copies > 1
+    ? plural(stored.copies, "Stored on {count} copy", "Stored on {count} copies")
+    : lacksCopy(stored)
     ? t("Stored on only 1 copy")
     : t("Stored");
 
@@ -61,16 +63,17 @@ function Receipt(/** @type {{ copies: number, storedAt: number, isLast: boolean 
     return () => clearTimeout(timer);
   });
   if (left <= 0 && !isLast) return null;
+  const stored = { copies, storedAt };
   const props = {
-    class: lacksCopy(copies) ? "receipt warn" : "receipt",
-    title: storedOn(copies),
+    class: lacksCopy(stored) ? "receipt warn" : "receipt",
+    title: storedOn(stored),
     "data-testid": "receipt",
   };
   return h(
     "span",
     props,
-    icon(lacksCopy(copies) ? "warning" : "copies"),
-    left > 0 || lacksCopy(copies) ? storedOn(copies) : t("Stored"),
+    icon(lacksCopy(stored) ? "warning" : "copies"),
+    left > 0 || lacksCopy(stored) ? storedOn(stored) : t("Stored"),
   );
 }
 

@@ -12,6 +12,7 @@ import { newItems } from "../../store/inbox.js";
 import { countReplies, lastReplyAt } from "../../store/messages.js";
 import { nameOf } from "../../store/people.js";
 import { me } from "../../store/session.js";
+import { newRepliesAfter } from "../../store/thread-reads.js";
 import { Avatar } from "../ui/avatar.js";
 import { openThread } from "./actions.js";
 import { findRepliers, repliersOf } from "./faces.js";
@@ -63,20 +64,22 @@ function Replies({ message }) {
   }, [count, lastAt]);
   const faces = repliersOf(id).map((handle) => h(Avatar, { key: handle, handle, size: "xs" }));
   const fresh = newItems.value.filter(({ thread }) => thread === id).length;
-  const freshText = plural(fresh, "{count} new", "{count} new|replies", { count: showCapped(fresh) });
+  const freshText = fresh
+    ? plural(fresh, "{count} new", "{count} new|replies", { count: showCapped(fresh) })
+    : newRepliesAfter(message) && t("New replies");
   return h(
     "button",
     {
       ref: button,
       type: "button",
-      class: fresh ? "replies" : "replies read",
+      class: freshText ? "replies" : "replies read",
       "data-testid": "replies",
       "data-count": count,
       onClick: () => openThread(id),
     },
     faces.length > 0 && h("span", { class: "faces" }, faces),
     h("b", null, plural(count, "{count} reply", "{count} replies")),
-    fresh > 0 && h("span", { class: "fresh" }, freshText),
+    freshText && h("span", { class: "fresh" }, freshText),
     lastAt && h("span", { class: "meta wide-only" }, lastReply(lastAt)),
   );
 }

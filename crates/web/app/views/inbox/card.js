@@ -27,7 +27,7 @@ import { oneLine } from "./shown.js";
  */
 
 /** @param {{ place: Place, echoes: boolean }} props */
-function Answer({ place: first, echoes }) {
+export function Answer({ place: first, echoes }) {
   const [place] = useState(first);
   const [stored, setStored] = useState(/** @type {string[]} */ ([]));
   const pending = pendingIn(timelineOf(place.channel, place.thread ?? null));
@@ -73,7 +73,7 @@ export function Card({ name, label, href, where, actions, place, showsAnswers, c
   const reply = () => {
     setAnswering(true);
     // The box is drawn in a microtask, too. Both come before the browser types a pressed key.
-    queueMicrotask(() => part("[data-testid=composer]")?.focus());
+    queueMicrotask(() => part(":scope > .write [data-testid=composer]")?.focus());
   };
   /** @type {Action[]} */
   const all = [{ label: t("Reply"), icon: "reply", key: LETTERS.reply, run: reply }, ...actions];

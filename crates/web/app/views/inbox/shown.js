@@ -2,13 +2,17 @@
 
 import { isTouch } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { isSameDay, showDay } from "../../lib/time.js";
 import { message } from "../../store/messages.js";
 import { channelPath, go } from "../../store/router.js";
 import { me } from "../../store/session.js";
 import { gistLine } from "../cards/content.js";
+import { pickReaction } from "../conversation/commands.js";
 import { gistOf, senderOf } from "../conversation/spoken.js";
+import { Under } from "../conversation/under.js";
+import { whyClosed } from "../channels/rights.js";
 import { Attachments } from "../files/attachments.js";
 import { authorOf, MessageAvatar, MessageHead, viaMark } from "../people/author.js";
 import { content } from "../search/hits.js";
@@ -62,8 +66,22 @@ export function OneLine({ id }) {
   return oneLine(found.user, name, gistLine(found), viaMark(found), channelPath(found.channel, id));
 }
 
-/** `isDated` is for a screen without headings for its days. @param {{ id: string, previous?: string, isDated?: boolean, href?: string }} props */
-function Shown({ id, previous, isDated, href }) {
+/** @param {import("../../store/messages.js").Message} found */
+function reactButton(found) {
+  const onClick = (/** @type {any} */ event) => pickReaction(event.currentTarget, found);
+  const label = t("React");
+  return h(
+    "button",
+    { type: "button", class: "tool react", title: label, "aria-label": label, onClick },
+    icon("react"),
+  );
+}
+
+/**
+ * `isDated` is for a screen without headings for its days.
+ * @param {{ id: string, previous?: string, isDated?: boolean, hasReactions?: boolean, href?: string }} props
+ */
+function Shown({ id, previous, isDated, hasReactions, href }) {
   const found = message(id);
   const before = previous ? message(previous) : null;
   if (found === undefined && before !== undefined) return h(Loading, { rows: 1 });
@@ -83,10 +101,16 @@ function Shown({ id, previous, isDated, href }) {
       !isContinued && h(MessageHead, { message: found }, day),
       content(found, [], true),
       !found.deleted_at && h(Attachments, { files: found.files }),
+      hasReactions && h(Under, { message: found, isInThread: true }),
     ),
+    hasReactions && !found.deleted_at && !whyClosed(found.channel) && reactButton(found),
   );
 }
 
 /** @param {string[]} ids oldest first @param {boolean} [isDated] @param {string} [href] opens instead of the clicked message */
 export const wholeMessages = (ids, isDated = false, href) =>
   ids.map((id, at) => h(Shown, { key: id, id, previous: ids[at - 1], isDated, href }));
+
+/** Whole messages with their days and their reactions. @param {string[]} ids oldest first */
+export const reactableMessages = (ids) =>
+  ids.map((id, at) => h(Shown, { key: id, id, previous: ids[at - 1], isDated: true, hasReactions: true }));

@@ -9,5 +9,6 @@ export const COMMANDS = {
   backUp: "`sudo lockstep backup today.backup`",
   importMattermost: "`sudo lockstep import mattermost export.zip`",
   exportSlack: "`sudo lockstep export slack out.zip`",
+  retain: "`sudo lockstep retain CHANNEL 30`",
   setMail: "`sudo lockstep set mail HOST --from ADDRESS --user NAME`",
 };

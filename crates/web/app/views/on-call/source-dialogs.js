@@ -53,11 +53,25 @@ function periodField(chosen) {
   ];
 }
 
+/** A script is a source in PagerDuty's format. */
+const SCRIPT = { kind: "pagerduty", name: t("Script") };
+
+/** @param {string} url @param {string | null | undefined} key */
+function scriptLine(url, key) {
+  // deno-lint-ignore texts/untranslated
+  const payload = { summary: "The disk is full" };
+  const event = { routing_key: key, event_action: "trigger", dedup_key: "disk", payload };
+  // deno-lint-ignore texts/untranslated
+  const secret = `curl ${url} -H 'Content-Type: application/json' -d '${JSON.stringify(event)}'`;
+  const label = t("This command opens an alert. With resolve in the place of trigger, it ends the alert.");
+  return h(Secret, { label, secret });
+}
+
 /** @param {AlertSource} source */
-export const showInstructions = ({ name, kind, url, key }) =>
+export const showInstructions = ({ name, kind, url, key }, isScript = false) =>
   url && openDialog({ title: name, testid: "source-address" }, (close) => [
-    h(Secret, { label: INSTRUCTIONS[kind], secret: url }),
-    key && h(Secret, { label: t("Key|secret"), secret: key }),
+    isScript ? scriptLine(url, key) : h(Secret, { label: INSTRUCTIONS[kind], secret: url }),
+    key && h(Secret, { label: t("Key|secret"), secret: key, isSecond: true }),
     h(
       "p",
       { class: "meta" },
@@ -75,17 +89,21 @@ export const showInstructions = ({ name, kind, url, key }) =>
 export const openSourceForm = ({ path, title, isHeartbeat, source }, reload) =>
   openDialog({ title, class: "narrow" }, (close) => {
     const asksKind = !source && !isHeartbeat;
-    const kinds = Object.entries(SOURCE_KINDS).filter(([kind]) => kind !== "problems" || isAdmin());
-    const send = async (/** @type {Record<string, string>} */ { name, kind = "heartbeat", every_s }) => {
+    const kinds = Object.entries({ ...SOURCE_KINDS, script: SCRIPT.name }).filter(([kind]) =>
+      kind !== "problems" || isAdmin()
+    );
+    const send = async (/** @type {Record<string, string>} */ { name, kind: chosen = "heartbeat", every_s }) => {
+      const isScript = chosen === "script";
+      const { kind, name: usualName } = isScript ? SCRIPT : { kind: chosen, name: SOURCE_KINDS[chosen] };
       // Sending an unchanged period would postpone the heartbeat's deadline.
       const period = isHeartbeat && Number(every_s) !== source?.every_s ? Number(every_s) : undefined;
-      const body = { name: name.trim() || SOURCE_KINDS[kind], every_s: period };
+      const body = { name: name.trim() || usualName, every_s: period };
       const answer =
         await (source ? request("PATCH", `${path}/${source.id}`, body) : request("POST", path, { ...body, kind }));
 
       close();
       reload();
-      if (!source) showInstructions(answer);
+      if (!source) showInstructions(answer, isScript);
     };
     return h(
       Form,

@@ -4,7 +4,7 @@ import { withQuery } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
-import { clockLocale, lastMoment, showDate } from "../../lib/time.js";
+import { clockLocale, hourCycle, lastMoment, showDate } from "../../lib/time.js";
 import { absenceOf, nameOf, person } from "../../store/people.js";
 import { isShared, me, teamName } from "../../store/session.js";
 import { openPopover } from "../ui/popover.js";
@@ -23,7 +23,12 @@ export function roleOf(user) {
 /** Nothing for a zone that this browser does not know. @param {string} timeZone */
 function localTime(timeZone) {
   try {
-    const time = new Date().toLocaleTimeString(clockLocale, { timeZone, hour: "numeric", minute: "2-digit" });
+    const time = new Date().toLocaleTimeString(clockLocale, {
+      timeZone,
+      hour: "numeric",
+      minute: "2-digit",
+      hourCycle: hourCycle.value,
+    });
     return h("li", { class: "row", title: timeZone }, icon("clock"), t("{time} local time", { time }));
   } catch {
     return null;

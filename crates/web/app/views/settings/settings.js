@@ -6,7 +6,7 @@ import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { rich, t } from "../../lib/language.js";
 import { learnPerson, person } from "../../store/people.js";
-import { enterKey, plainField, theme } from "../../store/preferences.js";
+import { clock, enterKey, plainField, theme } from "../../store/preferences.js";
 import { hasOnCall, me, session } from "../../store/session.js";
 import { NotificationSettings } from "../account/notifications.js";
 import { setting } from "../account/parts.js";
@@ -99,6 +99,19 @@ const Theme = () =>
     ],
   });
 
+const Clock = () =>
+  h(Setting, {
+    ...ofBrowser("clock", clock),
+    kind: "select",
+    label: t("Time format"),
+    hint: t("For this browser."),
+    choices: [
+      { value: "auto", label: t("As in your language") },
+      { value: "h12", label: t("12-hour clock") },
+      { value: "h23", label: t("24-hour clock") },
+    ],
+  });
+
 const Writing = () => [
   h(Setting, {
     ...ofBrowser("enter", enterKey),
@@ -128,7 +141,7 @@ function Account() {
         ? h(Profile, null)
         : h("p", null, t("A full name and a picture need an account. An admin can create one.")),
     ),
-    setting(t("Appearance"), null, h(LanguageSetting, null), h(Theme, null)),
+    setting(t("Appearance"), null, h(LanguageSetting, null), h(Theme, null), h(Clock, null)),
     setting(t("Composer"), t("For this browser."), h(Writing, null)),
     hasAccount && session.value?.passkey_host && h(Passkeys, null),
     hasAccount && h(WaysIn, null),

@@ -10,7 +10,7 @@ import { takeNote } from "../account/new-password.js";
 import { askWithPassword } from "../account/password.js";
 import { offerToRevoke, ownTokens, tokenName } from "../account/revoke.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
-import { Field, Form, Secret } from "../ui/form.js";
+import { Check, Field, Form, Secret } from "../ui/form.js";
 import { More, usePages } from "../ui/pages.js";
 import { isDone, toast } from "../ui/toast.js";
 /** @import { Token } from "../../api/types.js" */
@@ -47,14 +47,27 @@ function row(token, reload) {
   );
 }
 
-/** @param {string} token */
-function showToken(token) {
+/** The smallest scope comes first, and is chosen. */
+const SCOPES = [
+  { value: "post", label: t("Only posts"), hint: t("It posts messages and files in your name, and reads nothing.") },
+  { value: "read", label: t("Only reads"), hint: t("It reads all that you can read, and changes nothing.") },
+  { value: "all", label: t("All your rights"), hint: t("It reads, writes and changes all that you can.") },
+];
+
+/** A request that this scope allows. @param {string} token @param {string} scope */
+function example(token, scope) {
   // deno-lint-ignore texts/untranslated
-  const secret = `curl ${location.origin}/v1/channels -H 'Authorization: Bearer ${token}'`;
-  openDialog(
-    { title: t("Your new token") },
-    () => h(Secret, { label: t("The token is shown only now. Try it:"), secret }),
-  );
+  const curl = `curl -H 'Authorization: Bearer ${token}' ${location.origin}/v1/channels`;
+  // deno-lint-ignore texts/untranslated
+  return scope === "post" ? `${curl}/general/messages -d '{"text": "Hello"}'` : curl;
+}
+
+/** @param {string} token @param {string} scope */
+function showToken(token, scope) {
+  openDialog({ title: t("Your new token") }, () => [
+    h(Secret, { label: t("The token is shown only now."), secret: token, action: t("Copy token") }),
+    h(Secret, { label: t("Try it:"), secret: example(token, scope), isSecond: true }),
+  ]);
 }
 
 export function Tokens() {
@@ -68,12 +81,12 @@ export function Tokens() {
     if (!await offerToRevoke()) toast(t("Only this browser can use your account."));
     list.reload();
   };
-  const send = async (/** @type {object} */ body, /** @type {HTMLFormElement} */ form) => {
+  const send = async (/** @type {Record<string, string>} */ body, /** @type {HTMLFormElement} */ form) => {
     const answer = await askWithPassword("POST", "/v1/tokens", body).catch(() => null);
     if (answer?.status !== 201) return answer;
     form.reset();
     list.reload();
-    showToken(answer.body.token);
+    showToken(answer.body.token, body.scope);
   };
   return [
     list.items.length > 0 && h("ul", { class: "rows box" }, list.items.map((token) => row(token, list.reload))),
@@ -90,6 +103,11 @@ export function Tokens() {
         maxlength: 80,
         autocapitalize: "none",
       }),
+      h(
+        "div",
+        { class: "fields", role: "radiogroup", "aria-label": t("Scope of the token") },
+        SCOPES.map((scope, at) => h(Check, { ...scope, type: "radio", name: "scope", defaultChecked: at === 0 })),
+      ),
     ),
   ];
 }

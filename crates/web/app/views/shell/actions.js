@@ -5,7 +5,7 @@ import { t } from "../../lib/language.js";
 import { isDirect, isPrivate, labelOf } from "../../store/channels.js";
 import { countIn, levelOf, setLevel, summary } from "../../store/inbox.js";
 import { isJoined } from "../../store/joined.js";
-import { theme } from "../../store/preferences.js";
+import { showsOnlyUnread, theme } from "../../store/preferences.js";
 import { isPaused } from "../../store/quiet.js";
 import { channelPath, go, openChannel } from "../../store/router.js";
 import { isAdmin, isGuest, isShared, session } from "../../store/session.js";
@@ -14,7 +14,7 @@ import { resolveNamesNow } from "../../store/typed-names.js";
 import { hasUnread } from "../../store/unread.js";
 import { escape } from "../../text/escape.js";
 import { mentioned } from "../../text/plain.js";
-import { mayAddPeople, mayWiden } from "../channels/rights.js";
+import { mayAddPeople, maySetTopic, mayWiden } from "../channels/rights.js";
 import { markOpenRead } from "../conversation/escape.js";
 import { addPeople, showDetails, starsPath } from "../conversation/ways.js";
 import { confirmed } from "../ui/dialog.js";
@@ -26,6 +26,12 @@ import { openFinder, openSwitcher } from "./switcher.js";
 
 export const showKeys = () => attempt(import("./keys.js").then(({ openKeys }) => openKeys()));
 export const newChannel = async () => (await import("../channels/create.js")).openCreateChannel();
+
+export const filterLabel = () =>
+  showsOnlyUnread.value ? t("Show all conversations") : t("Show only unread conversations");
+export const toggleFilter = () => void (showsOnlyUnread.value = !showsOnlyUnread.value);
+
+const commands = () => import("./commands.js");
 
 /** Without a text, a dialog asks for it. */
 export async function setStatus(text = "") {
@@ -124,7 +130,15 @@ export const SHELL_ACTIONS = [
     needsPlace: true,
     run: searchHere,
   },
-  { id: "keys", label: t("Keyboard shortcuts"), icon: "keyboard", keys: "Mod+/", command: "/keys", run: showKeys },
+  {
+    id: "keys",
+    label: t("Keyboard shortcuts"),
+    icon: "keyboard",
+    words: t("help|words that find the keyboard shortcuts"),
+    keys: "Mod+/",
+    command: "/keys",
+    run: showKeys,
+  },
   {
     id: "stars",
     label: t("Starred messages"),
@@ -138,6 +152,7 @@ export const SHELL_ACTIONS = [
     id: "mute",
     label: t("Mute"),
     icon: "mute",
+    command: "/mute",
     needsPlace: true,
     when: ({ channel }) => hasLevel(channel) && levelOf(channel) !== "mute",
     run: mute,
@@ -147,6 +162,7 @@ export const SHELL_ACTIONS = [
     label: t("Unmute"),
     icon: "bell",
     words: t("Mute"),
+    command: "/mute",
     needsPlace: true,
     when: ({ channel }) => hasLevel(channel) && levelOf(channel) === "mute",
     run: ({ channel }) => setLevel(channel, "mentions"),
@@ -155,9 +171,38 @@ export const SHELL_ACTIONS = [
     id: "leave",
     label: t("Leave channel"),
     icon: "leave",
+    command: "/leave",
     needsPlace: true,
     when: ({ channel }) => isJoined(channel) && !isDirect(channel),
     run: askToLeave,
+  },
+  {
+    id: "join",
+    label: t("Join a channel"),
+    icon: "hash",
+    command: "/join",
+    usage: t("[#channel]"),
+    isUnlisted: true,
+    when: () => !isGuest(),
+    run: async (_, words) => (await commands()).joinByName(words),
+  },
+  {
+    id: "topic",
+    label: t("Set the topic"),
+    icon: "edit",
+    command: "/topic",
+    usage: t("[text]"),
+    needsPlace: true,
+    when: ({ channel }) => maySetTopic(channel),
+    run: async ({ channel }, words) => (await commands()).setTopic(channel, words),
+  },
+  {
+    id: "filter",
+    get label() {
+      return filterLabel();
+    },
+    icon: "eye",
+    run: toggleFilter,
   },
   {
     id: "add",
@@ -182,8 +227,10 @@ export const SHELL_ACTIONS = [
     id: "write",
     label: t("New message"),
     icon: "edit",
+    command: "/msg",
+    usage: t("[@name] [text]"),
     when: () => isShared(),
-    run: async () => (await import("../people/direct.js")).openNewMessage(),
+    run: async (place, words) => (await commands()).writeTo(place, words),
   },
   { id: "channel", label: t("Create a channel"), icon: "hash", when: () => !isGuest(), run: newChannel },
   {
@@ -195,6 +242,15 @@ export const SHELL_ACTIONS = [
     usage: t("[text]"),
     when: () => isShared(),
     run: (_, words) => setStatus(words),
+  },
+  {
+    id: "away",
+    label: t("Set or clear the status “Away”"),
+    icon: "smile",
+    command: "/away",
+    isUnlisted: true,
+    when: () => isShared(),
+    run: async () => (await commands()).toggleAway(),
   },
   {
     id: "pause",

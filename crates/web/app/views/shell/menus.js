@@ -3,6 +3,7 @@
 import { sentence } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { language, t } from "../../lib/language.js";
+import { summary } from "../../store/inbox.js";
 import { nameOf, person } from "../../store/people.js";
 import { isPaused } from "../../store/quiet.js";
 import { isAdmin, isGuest, isShared, me, session, teamName } from "../../store/session.js";
@@ -11,7 +12,7 @@ import { askToSignOut } from "../account/sign-out.js";
 import { newSection } from "../channels/arranging.js";
 import { Avatar } from "../ui/avatar.js";
 import { openMenu } from "../ui/menu.js";
-import { newChannel, setStatus, showKeys } from "./actions.js";
+import { filterLabel, newChannel, setStatus, showKeys, toggleFilter } from "./actions.js";
 import { clusterState } from "./health.js";
 /** @import { Item } from "../ui/menu.js" */
 
@@ -73,7 +74,9 @@ export const openTeamMenu = (anchor) =>
   openMenu(anchor, {
     label: teamName(),
     items: [
-      { label: t("All unread"), icon: "unread", href: "/unread" },
+      // With an inbox, the sidebar has this screen.
+      !summary.value && { label: t("All unread"), icon: "unread", href: "/unread" },
+      { label: filterLabel(), icon: "eye", run: toggleFilter },
       { label: t("Starred"), icon: "star", href: "/stars" },
       "-",
       { label: t("People"), icon: "people", href: "/people" },

@@ -11,7 +11,7 @@ import { read } from "../../store/keep.js";
 import { mayBeForMe, mentionsMe } from "../../store/mentions.js";
 import { isInChannel, peekMessage, readPage, reread } from "../../store/messages.js";
 import { loadPeople } from "../../store/people.js";
-import { wantsNotifications } from "../../store/preferences.js";
+import { playsSound, wantsNotifications } from "../../store/preferences.js";
 import { isQuiet } from "../../store/quiet.js";
 import { channelPath, go, openChannel, route } from "../../store/router.js";
 import { confirmed, me, session } from "../../store/session.js";
@@ -80,7 +80,7 @@ async function show(message, arrived, isDue = false) {
   const title = titleOf(message, isDue);
   // The tag allows one for each conversation, also with several tabs and with a push. `worker.js` reads the data.
   const data = { id, arrived, path: channelPath(channel, id) };
-  const options = { body: gistOf(message), tag: channel, renotify: true, data };
+  const options = { body: gistOf(message), tag: channel, renotify: true, silent: !playsSound.value, data };
   const worker = await navigator.serviceWorker?.getRegistration();
   const [shown] = await worker?.getNotifications?.({ tag: channel }) ?? [];
   if (shown?.data?.arrived >= arrived || await worker?.showNotification(title, options).then(() => true, () => false)) {

@@ -3,7 +3,9 @@
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
+import { computed } from "../../lib/signal.js";
 import { countIn } from "../../store/inbox.js";
+import { showsOnlyUnread } from "../../store/preferences.js";
 import { openChannel } from "../../store/router.js";
 import { isGuest } from "../../store/session.js";
 import { layout, sectionTitle, stored } from "../../store/sidebar.js";
@@ -14,6 +16,8 @@ import { attempt } from "../ui/toast.js";
 import { arranging, menuButton, menus, Row } from "./rows.js";
 /** @import { Section as Stored } from "../../store/sidebar.js" */
 
+const choices = computed(() => [layout.value, showsOnlyUnread.value]);
+
 /** The user's own changes of the layout show at once. @param {string[]} wanted @param {string[]} all @param {number} place */
 function useKeys(wanted, all, place) {
   const aimedPlace = Number(aimedIn("[data-section]")?.getAttribute("data-place") ?? -1);
@@ -21,7 +25,7 @@ function useKeys(wanted, all, place) {
   const hold = (/** @type {string[]} */ shown) => [
     ...new Set([...withoutNew(shown, all), ...place === aimedPlace ? wanted : []]),
   ];
-  return useSteady(wanted, hold, place <= aimedPlace, layout.value);
+  return useSteady(wanted, hold, place <= aimedPlace, choices.value);
 }
 
 /** A folded section still shows the open conversation, and those with news. @param {{ section: Stored & { keys: string[] }, place: number }} props */
@@ -29,7 +33,8 @@ export function Section({ section, place }) {
   const { id, folded, keys: all } = section;
   const open = openChannel();
   const title = sectionTitle(section);
-  const keys = useKeys(all.filter((key) => !folded || key === open || isBold(key) || countIn(key)), all, place);
+  const showsAll = !folded && !showsOnlyUnread.value;
+  const keys = useKeys(all.filter((key) => showsAll || key === open || isBold(key) || countIn(key)), all, place);
   if (id === "favourites" && !all.length) return null;
   const fold = () => attempt(import("../../store/arrange.js").then(({ setFolded }) => setFolded(id, !folded)));
   const canArrange = Boolean(stored.value);

@@ -20,7 +20,11 @@ const NOTIFICATIONS = "/settings/notifications";
 
 const OWN = [
   group("/settings", t("Profile"), t("name picture photo avatar title time zone|words of a setting")),
-  group("/settings", t("Appearance"), t("language theme dark light mode colours|words of a setting")),
+  group(
+    "/settings",
+    t("Appearance"),
+    t("language theme dark light mode colours time clock 24-hour|words of a setting"),
+  ),
   group("/settings", t("Composer"), t("enter key send line plain markdown|words of a setting")),
   group("/settings", t("Passkeys"), t("fingerprint face security key|words of a setting"), hasPasskeys),
   group("/settings", t("Password"), t("change reset|words of a setting"), hasAccount),
@@ -39,7 +43,7 @@ const OWN = [
 const OF_TEAM = [
   page("/admin/people", t("Accounts"), t("users members guests roles remove deactivate|words of a setting")),
   page("/admin/groups", t("Groups")),
-  page("/admin/channels", t("Channels"), t("retention archive read-only|words of a setting")),
+  page("/admin/channels", t("Channels"), t("archive read-only|words of a setting")),
   page("/admin/apps", t("Apps"), t("integrations bots commands|words of a setting")),
   page("/admin/webhooks", t("Webhooks"), "GitHub GitLab"),
   page("/admin/on-call", t("On call"), t("pager Pushover ntfy SMS|words of a setting")),
@@ -55,6 +59,7 @@ const OF_TEAM = [
   // deno-lint-ignore texts/untranslated
   group("/admin/data", t("Import|noun"), "Slack Mattermost"),
   group("/admin/data", t("Export|noun")),
+  group("/admin/data", t("Retention"), t("expire delete old messages|words of a setting")),
 ];
 
 /** Those that this user has. `screen` tells equal titles apart. */

@@ -5,12 +5,14 @@ import { h, memo } from "../../lib/dom.js";
 import { useEffect, useRef } from "../../lib/hooks.js";
 import { icon, logo } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
+import { computed } from "../../lib/signal.js";
 import { newItems, summary } from "../../store/inbox.js";
 import { later } from "../../store/later.js";
 import { nameOf, person } from "../../store/people.js";
+import { showsOnlyUnread } from "../../store/preferences.js";
 import { isPaused } from "../../store/quiet.js";
 import { hasOnCall, isShared, me, session, teamName } from "../../store/session.js";
-import { sections } from "../../store/sidebar.js";
+import { sections, sidebarKeys } from "../../store/sidebar.js";
 import { InstallOffer } from "../account/install.js";
 import { onCallViews } from "../alerts/entrance.js";
 import { CallPart } from "../call/entrance.js";
@@ -18,7 +20,7 @@ import { onLongPress } from "../conversation/press.js";
 import { newMessage } from "../people/entrance.js";
 import { statusText } from "../people/status.js";
 import { Avatar } from "../ui/avatar.js";
-import { allNew, isSidebarOpen } from "../ui/back.js";
+import { allNew, isBold, isSidebarOpen } from "../ui/back.js";
 import { attempt } from "../ui/toast.js";
 import { clusterState } from "./health.js";
 import { HiddenUnread } from "./hidden.js";
@@ -50,12 +52,27 @@ const Sections = () =>
     (isShared() || section.id !== "direct") && h(Section, { key: section.id, section, place })
   );
 
-/** A cluster without an inbox has none of the three lists, so other screens take their room. */
+const UnreadRow = () =>
+  h(ScreenRow, { screen: "unread", sign: "unread", label: t("All unread"), isUnread: hasBoldRow.value });
+
+const hasBoldRow = computed(() => sidebarKeys().some(isBold));
+
+/** Without it, the hidden conversations would seem lost. */
+const FilterNote = () =>
+  showsOnlyUnread.value && h(
+    "p",
+    { class: "filter-note meta" },
+    h("span", { class: "cut" }, t("Only unread conversations")),
+    h("button", { type: "button", class: "link", onClick: () => showsOnlyUnread.value = false }, t("Show all")),
+  );
+
+/** A cluster without an inbox has none of these lists, so other screens take their room. */
 const FixedRows = () =>
   summary.value
     ? [
       h(ScreenRow, { screen: "inbox", sign: "inbox", label: t("Inbox"), count: allNew.value }),
       hasOnCall() && h(ScreenRow, { screen: "alerts", sign: "siren", label: t("Alerts") }, onCallViews()?.count()),
+      h(UnreadRow),
       h(ScreenRow, {
         screen: "threads",
         sign: "thread",
@@ -155,6 +172,9 @@ export const Sidebar = memo(() => {
         "div",
         { class: "scroll", ref: list },
         h("div", { class: "wide-only" }, h(FixedRows)),
+        // A phone has the other screens in its dock.
+        h("div", { class: "phone-only" }, h(UnreadRow)),
+        h(FilterNote),
         h(Sections),
       ),
       h(HiddenUnread, { list, isBelow: true }),

@@ -6,7 +6,7 @@
 import { h } from "../../lib/dom.js";
 import { lazy } from "../../lib/lazy.js";
 import { CodeBlock } from "./code.js";
-import { LINES_MAX, linesOf, slices } from "./portions.js";
+import { foldedCode } from "./portions.js";
 import { drawSpans } from "./spans.js";
 
 const DEPTH_MAX = 5;
@@ -57,16 +57,6 @@ function lists(items, options, depth) {
 function paragraph(lines, options) {
   const content = lines.map(({ spans }, place) => [place > 0 && "\n", drawSpans(spans, options)]);
   return h("div", { class: "lines" }, content, !lines[lines.length - 1].spans.length && "\n");
-}
-
-/**
- * The beginning of a code block that a folded text shows. It is the whole code if that is short.
- * @param {Block[]} portion
- * @param {Block} block
- */
-export function foldedCode(portion, block) {
-  const above = portion.slice(0, portion.indexOf(block)).reduce((sum, one) => sum + linesOf(one), 0);
-  return slices(block.spans[0].text, LINES_MAX - above)[0] ?? "";
 }
 
 /**

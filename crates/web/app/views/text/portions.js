@@ -2,7 +2,12 @@
 
 /** @import { Block, Span } from "../../text/parts.js" */
 
-export const LINES_MAX = 40;
+const LINES_MAX = 40;
+/** A folded text shows this many lines. A long line counts as several, because it wraps. */
+export const FOLDED_LINES = 12;
+/** A text of up to this many lines stays whole, because a fold would save little. */
+const UNFOLDED_LINES_MAX = 20;
+const LINE_LENGTH = 100;
 const LENGTH_MAX = 4000;
 const SPANS_MAX = 300;
 /** A link or a pill takes as long to draw as this many other spans. */
@@ -115,4 +120,49 @@ export function portionsOf(blocks, max = Infinity) {
     share += own;
   }
   return portions;
+}
+
+/** The lines that a block takes on the screen. Code and tables do not wrap. @param {Block} block */
+function heightOf(block) {
+  if (block.kind === "code" || block.table) return linesOf(block);
+  return Math.max(1, Math.ceil(block.spans.reduce((sum, { text }) => sum + text.length, 0) / LINE_LENGTH));
+}
+
+/** The beginning of a line. A link, a name and an emoji stay whole. @param {Block} block @param {number} length */
+function shortened(block, length) {
+  const spans = [];
+  for (const span of block.spans) {
+    const isCut = span.kind === "text" && !span.link && span.text.length > length;
+    spans.push(isCut ? { ...span, text: span.text.slice(0, cutAt(span.text, length)) } : span);
+    length -= span.text.length;
+    if (length <= 0) break;
+  }
+  return { ...block, spans };
+}
+
+/** The beginning of a code block that a folded text shows. @param {Block[]} head @param {Block} block */
+export function foldedCode(head, block) {
+  const above = head.slice(0, head.indexOf(block)).reduce((sum, one) => sum + heightOf(one), 0);
+  return slices(block.spans[0].text, Math.max(1, FOLDED_LINES - above))[0] ?? "";
+}
+
+/**
+ * The blocks that a text shows at first, and whether it has more.
+ * @param {Block[]} blocks
+ */
+export function folded(blocks) {
+  const [first, second] = portionsOf(blocks, 2);
+  const height = first.reduce((sum, block) => sum + heightOf(block), 0);
+  const hasLongCode = first.some(({ kind, spans }) => kind === "code" && slices(spans[0].text, LINES_MAX).length > 1);
+  if (!second && !hasLongCode && height <= UNFOLDED_LINES_MAX) return { head: first, isLong: false };
+
+  const head = [];
+  let left = FOLDED_LINES;
+  for (const block of first) {
+    if (left <= 0) break;
+    const isCut = block.kind !== "code" && heightOf(block) > left;
+    head.push(isCut ? shortened(block, left * LINE_LENGTH) : block);
+    left -= heightOf(block);
+  }
+  return { head, isLong: true };
 }

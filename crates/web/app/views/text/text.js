@@ -11,9 +11,9 @@ import { meansMe } from "../../store/groups.js";
 import { partsOf } from "../../text/parse.js";
 import { isDelimiter, span } from "../../text/parts.js";
 import { markerOf } from "../../text/plain.js";
-import { drawBlocks, foldedCode, tables } from "./blocks.js";
+import { drawBlocks, tables } from "./blocks.js";
 import { useGrowing } from "./growing.js";
-import { LINES_MAX, linesOf, portionsOf } from "./portions.js";
+import { folded, FOLDED_LINES, foldedCode, linesOf, portionsOf } from "./portions.js";
 import { drawSpans, shownOf } from "./spans.js";
 
 const PICTURES =
@@ -48,10 +48,8 @@ function OrPlain({ text, children }) {
 /** @param {Block[]} parts @param {ReturnType<typeof tables> | false} code */
 function layout(parts, code) {
   const blocks = code ? code.withTables(parts) : parts;
-  const portions = portionsOf(blocks, 2);
-  const last = portions[0].at(-1);
-  const isLong = portions.length > 1 || (last?.kind === "code" && foldedCode(portions[0], last) !== last.spans[0].text);
-  return { blocks, first: portions[0], isLong, lines: blocks.reduce((sum, block) => sum + linesOf(block), 0) };
+  const { head: first, isLong } = folded(blocks);
+  return { blocks, first, isLong, lines: blocks.reduce((sum, block) => sum + linesOf(block), 0) };
 }
 
 /** @param {Block[]} blocks @param {string} [author] */
@@ -78,7 +76,7 @@ export function Text({ text, after, testid = "text", isGrowing = false, words, i
   const shown = portions.slice(0, useGrowing(portions.length));
   const label = isOpen
     ? t("Show less")
-    : lines > LINES_MAX
+    : lines > FOLDED_LINES
     ? plural(lines, "Show all {count} line", "Show all {count} lines", { count: lines })
     : t("Show more");
   const hidesMe = isFolded && !mentionsMe(first, author) && mentionsMe(blocks, author);

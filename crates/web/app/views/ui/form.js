@@ -162,8 +162,11 @@ export async function copy(text) {
   });
 }
 
-/** A link or a token that is shown once. @param {{ label: Child, secret: string }} props */
-export const Secret = ({ label, secret }) =>
+/**
+ * A link or a token that is shown once. The focus goes to the first one of a dialog.
+ * @param {{ label: Child, secret: string, action?: string, isSecond?: boolean }} props
+ */
+export const Secret = ({ label, secret, action = t("Copy"), isSecond }) =>
   h(
     "div",
     { class: "field" },
@@ -177,11 +180,11 @@ export const Secret = ({ label, secret }) =>
         {
           type: "button",
           class: "button",
-          autofocus: true,
+          autofocus: !isSecond,
           onClick: () => copy(secret),
         },
         icon("copy"),
-        t("Copy"),
+        action,
       ),
     ),
   );
