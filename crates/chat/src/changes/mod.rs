@@ -186,7 +186,10 @@ impl Read for ReadChanges {
         // A team may have thousands of groups, and after a failover everybody gets a whole answer.
         let known = self.since.as_ref().map(|since| since.groups);
         let hash = groups.as_ref().map(|groups| xxh3_64(&encode(groups)).to_le_bytes());
-        unread.since.groups = hash.or(known).unwrap_or_default();
+        // Without a memo, a `Since` holds nowhere.
+        if store.memo().is_some() {
+            unread.since.groups = hash.or(known).unwrap_or_default();
+        }
         let groups = if hash == known { None } else { groups };
 
         let lists = if self.has_lists { Some(SmallLists::of(store, reader, user)?) } else { None };
