@@ -97,7 +97,8 @@ impl Team {
 
     pub(super) fn remove_member(&mut self, by: &UserName, name: &ChannelName, member: &UserName) -> Option<()> {
         let has_owner = name.is_private() || lockstep_chat::Feature::CreatorsRemove.is_in(self.version);
-        let is_owner = has_owner && self.manages(by, name) && !self.is_guest(by);
+        let is_creator = self.channels.get(name).is_some_and(|known| known.creator == *by);
+        let is_owner = has_owner && is_creator && !self.is_guest(by);
         need(self.sees(by, name) && (member == by || is_owner || self.is_admin(by)))?;
         self.set_member(name, member, false);
         Some(())
