@@ -7,11 +7,11 @@ use serde_json::{Value, json};
 
 const CONTROL: u8 = 2;
 
-/// Gives each Save button, and in Settings and Admin each control whose change would be lost.
+/// Gives each Save button, and in Settings and Admin each control whose change would be lost. A new token's scope is no setting.
 const OFFENDERS: &str = r#"
     const all = (selector) => [...document.querySelectorAll(`main :is(${selector})`)];
     const saves = all("button").filter((one) => /^Save(?!d| for later)/.test(one.innerText));
-    const isLoose = (one) => !one.closest("[data-setting], [readonly], [hidden], [type=search], [class*=-filters]")
+    const isLoose = (one) => !one.closest("[data-setting], [readonly], [hidden], [type=search], [class*=-filters], [name=scope]")
         && (!one.form || one.matches("select, [type=checkbox], [type=radio]"));
     const loose = /^.(settings|admin)/.test(location.pathname) ? all("input, select, textarea").filter(isLoose) : [];
     return [...saves, ...loose].map((one) => one.outerHTML)"#;

@@ -62,7 +62,7 @@ const FilterNote = () =>
   showsOnlyUnread.value && h(
     "p",
     { class: "filter-note meta" },
-    h("span", { class: "cut" }, t("Only unread conversations")),
+    h("span", { class: "cut" }, t("Only unread|conversations")),
     h("button", { type: "button", class: "link", onClick: () => showsOnlyUnread.value = false }, t("Show all")),
   );
 
