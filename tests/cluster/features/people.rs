@@ -225,11 +225,9 @@ fn scim_adopts_a_person_by_the_address_and_ends_their_access() {
     assert_eq!(admin.asks("PATCH", "/v1/groups/sales-team", &json!({ "add": ["ada"] })).code(), "managed_by_directory");
     let remove = json!({ "Operations": [{ "op": "Remove", "path": "members", "value": [{ "value": "bob" }] }] });
     let path = format!("/scim/v2/Groups/{}", group["id"].as_str().expect("an id"));
-    assert_eq!(scim.asks("PATCH", &path, &remove).status, 204);
-    assert_eq!(scim.does("GET", &path, &Value::Null)["members"], Value::Null);
+    assert_eq!(scim.does("PATCH", &path, &remove)["members"], Value::Null);
     let add = json!({ "Operations": [{ "op": "Add", "path": "members", "value": [{ "value": "bob" }, { "value": "ada" }] }] });
-    assert_eq!(scim.asks("PATCH", &path, &add).status, 204);
-    assert_eq!(scim.does("GET", &path, &Value::Null)["members"].as_array().map(Vec::len), Some(1));
+    assert_eq!(scim.does("PATCH", &path, &add)["members"].as_array().map(Vec::len), Some(1));
     assert_eq!(scim.does("PATCH", &format!("{path}?attributes=members"), &remove)["members"], Value::Null);
     let members = vec![json!({ "value": "bob" }); 10_000];
     let large = scim.asks("POST", "/scim/v2/Groups", &json!({ "displayName": "All", "members": members }));

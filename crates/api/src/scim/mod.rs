@@ -230,14 +230,13 @@ impl Scim<'_> {
     async fn route(&self, method: &Method, resource: &str, id: Option<&str>) -> Result<(StatusCode, Value), Error> {
         match resource.to_ascii_lowercase().as_str() {
             "users" => self.answer::<users::Users>(method, id).await,
-            // Section 3.5.2 allows an empty response, unless the request asks for attributes.
             "groups"
                 if let Some(id) = id
                     && method == Method::PATCH
-                    && !self.query.names_attributes()
                     && let Some(named) = patch::named_members(&self.body) =>
             {
-                groups::change_members(self, id, named).await.map(|()| (StatusCode::NO_CONTENT, Value::Null))
+                groups::change_members(self, id, named).await?;
+                self.answer::<groups::Groups>(&Method::GET, Some(id)).await
             }
             "groups" => self.answer::<groups::Groups>(method, id).await,
             ".search" if method == Method::POST => {

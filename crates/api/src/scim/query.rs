@@ -68,10 +68,6 @@ impl Query {
         all.into_iter().skip(self.start - 1).take(self.count)
     }
 
-    pub(super) fn names_attributes(&self) -> bool {
-        !self.included.is_empty()
-    }
-
     /// `path` is in lower case.
     pub(super) fn wants(&self, path: &str) -> bool {
         let covers = |outer: &str, inner: &str| {
