@@ -2,7 +2,7 @@
 
 import { get } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
-import { useEffect, useState } from "../../lib/hooks.js";
+import { useEffect, useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { plural, t } from "../../lib/language.js";
 import { resets } from "../../store/connection.js";
@@ -84,7 +84,12 @@ export function UnreadReplies({ unread, above, shown }) {
   const replies = useLoad(thread, () => readPage(channel, thread, { order: "asc", after: justBefore(first), limit }));
   // A new reply would move the cards below.
   const total = useSteady(message(thread)?.reply_count ?? 0, (held, wanted) => held || wanted);
-  useEffect(() => void replies.reload(), [first, last, total, limit, resets.value]);
+  // `useLoad` makes the first read by itself.
+  const hasRead = useRef(false);
+  useEffect(() => {
+    if (hasRead.current) replies.reload();
+    hasRead.current = true;
+  }, [first, last, total, limit, resets.value]);
 
   removals.value;
   const page = replies.value;
