@@ -20,6 +20,12 @@ function mayHide(count) {
   return confirmed({ title: t("Mark as read?"), text, action: t("Mark as read"), isCautious: true });
 }
 
+/** The inbox learns of a mention later than the conversation. @param {string[]} keys */
+const isInboxBehind = (keys) => keys.some((key) => mentionsIn(key) > countIn(key)) && !isOffline();
+
+/** The items that end when these conversations are read. @param {string[]} keys */
+const itemsIn = (keys) => newItems.value.filter((item) => !item.edited && keys.some((key) => isShownIn(item, key)));
+
 /**
  * Asks first if messages for the user would leave the inbox unseen. What arrives during the question stays unread.
  * @param {string} key @param {Marker} [marker] of the open list, which also ends the items of edited messages
@@ -28,11 +34,10 @@ export async function markConversationRead(key, marker) {
   if (marker && !marker.isKept) return;
   const newest = unread.peek(key)?.newest ?? "";
   const last = marker?.timeline.window.peek().ids.at(-1) ?? "";
-  // The inbox learns of a mention later than the conversation.
-  if (mentionsIn(key) > countIn(key) && !isOffline()) await loadInbox();
+  if (isInboxBehind([key])) await loadInbox();
 
   const edited = marker?.items.filter((item) => item.edited) ?? [];
-  const ending = [...edited, ...newItems.value.filter((item) => isShownIn(item, key) && !item.edited)];
+  const ending = [...edited, ...itemsIn([key])];
   const unseen = ending.filter((item) => isCounted(item) && !marker?.visible.includes(item.id));
   if (unseen.length && !await mayHide(unseen.length)) return;
 
@@ -46,11 +51,9 @@ export async function markConversationRead(key, marker) {
 /** Asks once for all conversations of a section. @param {string[]} keys */
 export async function markSectionRead(keys) {
   const ends = keys.map((key) => unread.peek(key)?.newest ?? "");
-  if (keys.some((key) => mentionsIn(key) > countIn(key)) && !isOffline()) await loadInbox();
+  if (isInboxBehind(keys)) await loadInbox();
 
-  const unseen = newItems.value.filter((item) =>
-    isCounted(item) && !item.edited && keys.some((key) => isShownIn(item, key))
-  );
+  const unseen = itemsIn(keys).filter(isCounted);
   if (unseen.length && !await mayHide(unseen.length)) return;
   keys.forEach((key, at) => markRead(key, ends[at]));
 }
