@@ -67,8 +67,11 @@ export function markLines({ value, selectionStart, selectionEnd }, kind) {
 }
 
 /** @param {Field} field @returns {Edit} */
-export function codeBlock({ value, selectionStart: from, selectionEnd: to }) {
-  const code = withoutGuards(value.slice(from, to));
+export const codeBlock = (field) =>
+  replaceWithCode(field, withoutGuards(field.value.slice(field.selectionStart, field.selectionEnd)));
+
+/** Replaces the selection with a code block on lines of its own. @param {Field} field @param {string} code @returns {Edit} */
+export function replaceWithCode({ value, selectionStart: from, selectionEnd: to }, code) {
   const open = `${from === lineStart(value, from) ? "" : "\n"}${fenceFor(code)}\n`;
   const close = `\n${fenceFor(code)}${to === lineEnd(value, to) ? "" : "\n"}`;
   return { from, to, text: open + code + close, select: [from + open.length, from + open.length + code.length] };

@@ -2,7 +2,7 @@
 
 import { get } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
-import { useEffect, useRef, useState } from "../../lib/hooks.js";
+import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { plural, t } from "../../lib/language.js";
 import { resets } from "../../store/connection.js";
@@ -81,15 +81,10 @@ export function UnreadReplies({ unread, above, shown }) {
   const { channel, thread, first, last } = unread;
   const [limit, setLimit] = useState(REPLIES_PAGE);
   const [isAnswering, setAnswering] = useState(false);
-  const replies = useLoad(thread, () => readPage(channel, thread, { order: "asc", after: justBefore(first), limit }));
   // A new reply would move the cards below.
   const total = useSteady(message(thread)?.reply_count ?? 0, (held, wanted) => held || wanted);
-  // `useLoad` makes the first read by itself.
-  const hasRead = useRef(false);
-  useEffect(() => {
-    if (hasRead.current) replies.reload();
-    hasRead.current = true;
-  }, [first, last, total, limit, resets.value]);
+  const read = () => readPage(channel, thread, { order: "asc", after: justBefore(first), limit });
+  const replies = useLoad(thread, read, [first, last, total, limit, resets.value]);
 
   removals.value;
   const page = replies.value;

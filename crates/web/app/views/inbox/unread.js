@@ -1,7 +1,6 @@
 // All unread messages in one view: a card for each conversation with its threads, in the order of the sidebar.
 // Looking marks nothing as read.
 
-import { reasonOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useMemo, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
@@ -17,7 +16,7 @@ import { justBefore, markRead, markUnread, mentionsIn, readUpTo, sendPositions, 
 import { isBold } from "../ui/back.js";
 import { confirmed } from "../ui/dialog.js";
 import { LETTERS } from "../ui/letters.js";
-import { Loading, useRetry } from "../ui/loading.js";
+import { Loading, useLoad } from "../ui/loading.js";
 import { moreButton } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { useSteady } from "../ui/steady.js";
@@ -41,30 +40,23 @@ const newestOf = (key) => unread.get(key)?.newest ?? "";
 
 /** The first unread messages. They are complete up to the id `end`, unless `hasMore`. @param {string} key @param {number} limit */
 function useUnread(key, limit) {
-  const [page, setPage] = useState({ ids: /** @type {string[]} */ ([]), hasMore: false, end: "", isLoaded: false });
-  const [round, setRound] = useState(0);
-  const [error, setError] = useState("");
   const after = readUpTo(key);
   // A new message would move the cards below.
   const newest = useSteady(newestOf(key), (shown, wanted) => shown || wanted);
-  useEffect(() => {
-    let isCurrent = true;
-    setError("");
-    readPage(key, null, { order: "asc", after, limit }).then(({ messages, has_more: hasMore }) => {
-      const ids = messages.map(({ id }) => id);
-      if (isCurrent) setPage({ ids, hasMore, end: [newest, ...ids.slice(-1)].sort().at(-1) ?? "", isLoaded: true });
-    }, (refusal) => isCurrent && setError(reasonOf(refusal)));
-    return () => isCurrent = false;
-  }, [after, limit, round, resets.value]);
+  const read = async () => {
+    const { messages, has_more: hasMore } = await readPage(key, null, { order: "asc", after, limit });
+    const ids = messages.map(({ id }) => id);
+    return { ids, hasMore, end: [newest, ...ids.slice(-1)].sort().at(-1) ?? "" };
+  };
+  const attempt = useLoad(key, read, [after, limit, resets.value]);
+  const page = attempt.value ?? { ids: [], hasMore: false, end: "" };
+
   const isBehind = Boolean(page.end) && !page.hasMore && newest > page.end;
   useEffect(() => {
-    const timer = isBehind ? setTimeout(() => setRound(round + 1), PAUSE_MS) : 0;
+    const timer = isBehind ? setTimeout(attempt.reload, PAUSE_MS) : 0;
     return () => clearTimeout(timer);
-  }, [isBehind, page]);
-
-  const attempt = { error, reload: () => setRound(round + 1) };
-  useRetry(attempt);
-  return { ...page, attempt };
+  }, [isBehind, attempt.value]);
+  return { ...page, isLoaded: Boolean(attempt.value), attempt };
 }
 
 /**

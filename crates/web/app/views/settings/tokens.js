@@ -15,6 +15,13 @@ import { More, usePages } from "../ui/pages.js";
 import { isDone, toast } from "../ui/toast.js";
 /** @import { Token } from "../../api/types.js" */
 
+/** The smallest scope comes first, and is chosen. */
+const SCOPES = [
+  { value: "post", label: t("Only posts"), hint: t("It posts messages and files in your name, and reads nothing.") },
+  { value: "read", label: t("Only reads"), hint: t("It reads all that you can read, and changes nothing.") },
+  { value: "all", label: t("All your rights"), hint: t("It reads, writes and changes all that you can.") },
+];
+
 /** @param {Token} token */
 async function revoke(token) {
   const question = token.kind === "browser"
@@ -26,10 +33,9 @@ async function revoke(token) {
 
 /** @param {Token} token @param {() => void} reload */
 function row(token, reload) {
-  const scope = { read: t("Only reads"), post: t("Only posts") }[token.scope ?? ""];
   // The cluster notes the last use to about an hour, so the page shows only its day.
   const facts = [
-    scope,
+    token.scope !== "all" && SCOPES.find(({ value }) => value === token.scope)?.label,
     t("Since {date}", { date: showDate(token.created_at) }),
     token.used_at && t("Last used: {day}", { day: showDay(token.used_at) }),
   ];
@@ -46,13 +52,6 @@ function row(token, reload) {
     h("button", { type: "button", class: "button s danger", onClick: () => revoke(token).then(reload) }, t("Revoke")),
   );
 }
-
-/** The smallest scope comes first, and is chosen. */
-const SCOPES = [
-  { value: "post", label: t("Only posts"), hint: t("It posts messages and files in your name, and reads nothing.") },
-  { value: "read", label: t("Only reads"), hint: t("It reads all that you can read, and changes nothing.") },
-  { value: "all", label: t("All your rights"), hint: t("It reads, writes and changes all that you can.") },
-];
 
 /** A request that this scope allows. @param {string} token @param {string} scope */
 function example(token, scope) {

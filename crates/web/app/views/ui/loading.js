@@ -30,9 +30,10 @@ export function useRetry({ error, reload }) {
  * It resolves when a read that began after its call has set the value or the error.
  * @template T
  * @param {string} key @param {() => Promise<T>} read
+ * @param {unknown[]} [inputs] A change of one of them causes a `reload`.
  * @returns {{ value: T | undefined, error: string, reload: () => Promise<void> }}
  */
-export function useLoad(key, read) {
+export function useLoad(key, read, inputs = []) {
   const newest = useRef({ key, read });
   newest.current = { key, read };
 
@@ -50,7 +51,7 @@ export function useLoad(key, read) {
   }, [key]);
 
   const loaded = { ...state.value, reload };
-  useEffect(() => void reload(), [reload]);
+  useEffect(() => void reload(), [reload, ...inputs]);
   useRetry(loaded);
   return loaded;
 }
