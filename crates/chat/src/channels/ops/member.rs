@@ -160,15 +160,16 @@ impl Operation for RemoveMember {
         if may_remove { Ok(channel.clone()) } else { Err(Refusal::AdminNeeded.into()) }
     }
 
-    fn check_limits(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Result<(), Failure> {
-        let needs_admin = !Feature::CreatorsRemove.is_in(version) && !self.channel.is_private() && self.member != *user;
-        require(!needs_admin || accounts::is_admin(store, user)?, Refusal::AdminNeeded)
+    fn validate_in(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Validated {
+        let channel = self.validate(store, user)?;
+        let needs_admin = !Feature::CreatorsRemove.is_in(version) && !channel.is_private() && self.member != *user;
+        require(!needs_admin || accounts::is_admin(store, user)?, Refusal::AdminNeeded)?;
+        Ok(channel)
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let Self { channel, member } = self;
-        self.validate(context.store, context.user)?;
-        self.check_limits(context.store, context.user, context.version)?; // The oldest entries have no other check of limits.
+        self.validate_in(context.store, context.user, context.version)?;
         dismiss(context, channel, member)?;
         Ok(context.done())
     }
