@@ -21,6 +21,8 @@ const ENTRY_BYTES: usize = 100;
 const BUCKETS_MIN: usize = 1 << 12;
 const BUCKETS_MAX: usize = 1 << 18;
 const SMALL_BYTES_MAX: usize = 1 << 20;
+/// One large entry must not empty the memo.
+const EVICTED_BUCKETS_MAX: usize = 256;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Fact {
@@ -161,21 +163,25 @@ impl Entries {
         }
     }
 
-    /// A full memo drops the other entries of the bucket.
+    /// A full memo drops the entries of this bucket and of the next ones, until the new entry fits.
     fn insert(&mut self, new: Entry, bytes_max: usize) {
         self.grow();
         let place = new.fact.bucket(&new.name, self.buckets.len());
-        let bucket = &mut self.buckets[place];
-
-        let is_full = self.bytes + new.bytes() > bytes_max;
-        for old in bucket.extract_if(.., |old| is_full || old.is(new.fact, &new.name)) {
+        for old in self.buckets[place].extract_if(.., |old| old.is(new.fact, &new.name)) {
             self.bytes -= old.bytes();
+        }
+
+        for next in (place..self.buckets.len()).chain(0..place).take(EVICTED_BUCKETS_MAX) {
+            if self.bytes + new.bytes() <= bytes_max {
+                break;
+            }
+            self.bytes -= std::mem::take(&mut self.buckets[next]).iter().map(Entry::bytes).sum::<usize>();
         }
 
         if self.bytes + new.bytes() <= bytes_max {
             self.bytes += new.bytes();
-            bucket.reserve_exact(1);
-            bucket.push(new);
+            self.buckets[place].reserve_exact(1);
+            self.buckets[place].push(new);
         }
     }
 }
@@ -281,6 +287,17 @@ mod tests {
 
         stamps.before_clear();
         assert!(!was_known(3));
+    }
+
+    #[test]
+    fn a_full_memo_still_takes_new_facts() {
+        let bytes_max = 100_000;
+        let memo = Memo::new(Stamps::new([1; 16], 16).into(), bytes_max);
+        for name in (0..3_000).map(|number| format!("c{number:04}")) {
+            memo.put(Fact::Head, &name, &7u8);
+            assert_eq!(memo.get::<u8>(Fact::Head, &name, &[]), Some(7), "{name}");
+        }
+        assert!(memo.entries.borrow().bytes <= bytes_max);
     }
 
     #[test]
