@@ -7,10 +7,12 @@
 
 use crate::accounts::Account;
 use crate::accounts::attributes::Profile;
+use crate::channels::attributes::ChannelAttributes;
 use crate::channels::conversations::Details;
 use crate::channels::reads::DescribedChannel;
 use crate::messages::answers::{MessagePage, NotedMessage};
 use crate::messages::reads::{ReadHistory, ReadMessage};
+use crate::request::restrictions;
 use crate::table::kv::{ReadKv, Result, TableError};
 use crate::table::memo::{self, Fact};
 use crate::table::overlay::{Overlay, damaged, encode};
@@ -120,7 +122,7 @@ impl Subject {
     /// Whether [`Self::as_of`] hides the text.
     pub fn hides_text(&self, event: &Event) -> bool {
         let Self::Message(message, notes) = self else { return false };
-        message.channel.is_private() && notes::text_changed_at(notes) > Some(event.at)
+        message.channel.is_generated() && notes::text_changed_at(notes) > Some(event.at)
     }
 
     /// Whether the event brings a whole new message. A streamed message arrives with its end, and not with its post.
@@ -141,7 +143,7 @@ impl Subject {
     pub fn as_of(mut self, event: &Event) -> Self {
         let hides_text = self.hides_text(event);
         if let Self::Message(message, notes) = &mut self
-            && message.channel.is_private()
+            && message.channel.is_generated()
         {
             if hides_text {
                 message.text = Text::deleted();
@@ -258,6 +260,8 @@ impl<'k> Subjects<'k> {
             }
             Change::ChannelCreated { channel }
             | Change::ChannelRemoved { channel }
+            | Change::ChannelHidden { channel }
+            | Change::ChannelDeleted { channel }
             | Change::ConversationOpened { channel, .. }
             | Change::MemberAdded { channel, .. }
             | Change::MemberRemoved { channel, .. }
@@ -291,7 +295,15 @@ impl<'k> Subjects<'k> {
             let found =
                 channels::find_including_removed(&store, channel)?.ok_or_else(|| missing(&keys::channel(channel)))?;
             // A removed member may still read this event, and must not see a newer title.
-            Ok(if channel.is_private() { Subject::Channel(found) } else { DescribedChannel::of(&store, found)?.into() })
+            let restriction = restrictions::of(&store, channel)?;
+            Ok(if channel.is_generated() || restriction.deletion.is_some() {
+                Subject::Channel(found)
+            } else if restriction.is_private {
+                let attributes = ChannelAttributes { made_private: Some(()), ..ChannelAttributes::default() };
+                DescribedChannel { channel: found, details: None, attributes }.into()
+            } else {
+                DescribedChannel::of(&store, found)?.into()
+            })
         };
 
         // A direct conversation takes one lookup and has few readers, so the memo would cost more than it saves.
@@ -317,7 +329,8 @@ impl<'k> Subjects<'k> {
             self.ahead.insert(channel.clone(), ahead);
         }
         let next = self.ahead.get_mut(channel).and_then(|ahead| ahead.pop_front_if(|(message, _)| message.id == id));
-        Ok(next.map(|(message, notes)| Subject::Message(message, notes)))
+        // A deleted channel has no history to read ahead, but its events count again once it is restored.
+        next.map_or_else(|| self.single(id), |(message, notes)| Ok(Some(Subject::Message(message, notes))))
     }
 
     /// Reads up to `READ_AHEAD` messages, starting at `id`.

@@ -8,6 +8,7 @@ use crate::channels::conversations::{self, Details};
 use crate::reads::found::{Complete, Found};
 use crate::reads::{self, Query};
 use crate::request::read::{Read, Reader};
+use crate::request::restrictions;
 use crate::table::failure::Failure;
 use crate::table::kv::{ReadKv, Result};
 use crate::table::overlay::Overlay;
@@ -43,14 +44,20 @@ pub fn read<R: Read<Output: Complete>>(
 
 /// All public channels, or all private conversations, by name.
 pub fn list(kv: &dyn ReadKv, is_private: bool) -> Result<Vec<ExportedConversation>> {
-    let range = if is_private { keys::private_channels() } else { keys::channels(None) };
     let store = Overlay::new(kv);
+    let names_in = |range| scan::all(kv, &range, |key, _| keys::name_of(key, 0, ChannelName::new));
+    let mut names = names_in(keys::channels(None))?;
+    if is_private {
+        names.extend(names_in(keys::private_channels())?);
+        names.sort_unstable();
+    }
+
     let mut listed = Vec::new();
-    for name in scan::all(kv, &range, |key, _| keys::name_of(key, 0, ChannelName::new))? {
+    for name in scan::filtered(names, |name| Ok(restrictions::is_private(&store, name)? == is_private))? {
         if let Some(channel) = channels::find(&store, &name)? {
             let details = conversations::details(&store, &name)?;
             let members = scan::all(kv, &keys::members(&name, None), |key, _| keys::member_of(key))?;
-            let attributes = conversations::attributes(&store, &name)?;
+            let attributes = conversations::shown_attributes(&store, &name)?;
             listed.push(ExportedConversation { channel, details, attributes, members });
         }
     }

@@ -20,8 +20,8 @@
 //!    [`emoji`], [`assistants`], [`on_call`], [`bookmarks`].
 //! 3. The parts of a message: [`files`], [`reactions`], [`stars`], [`threads`], [`polls`].
 //! 4. Features that find something: [`inbox`], [`notifications`], [`unread`], [`search`], [`directory`], [`drafts`], [`sidebar`].
-//! 5. Whole messages: [`previews`], [`calls`], [`alerts`], [`messages`], [`code_hosts`], [`later`], [`suspensions`], [`imports`], [`retention`], [`erasure`].
-//!    [`changes`] reads the lists of several features at once.
+//! 5. Whole messages: [`previews`], [`calls`], [`alerts`], [`messages`], [`code_hosts`], [`later`], [`suspensions`], [`imports`],
+//!    [`lifecycle`], [`retention`], [`erasure`]. [`changes`] reads the lists of several features at once.
 //! 6. The numbered lists, and their users: [`ops`], [`reads`], [`mod@recall`], [`export`], [`restoring`], [`events`].
 //! 7. The frozen rules by which old log entries apply: `replay`.
 //!
@@ -58,6 +58,7 @@ pub mod inbox;
 pub mod jobs;
 pub mod later;
 pub mod leavers;
+pub mod lifecycle;
 pub mod mail;
 pub mod messages;
 pub mod notifications;

@@ -216,6 +216,21 @@ pub fn channel(name: &str) -> Call<OneChannel> {
     Call::new("GET", format!("/v1/channels/{}", escaped(name)))
 }
 
+/// Deletes a channel with its messages. This needs an admin, who can restore it for 30 days.
+pub fn delete_channel(name: &str) -> Call<Value> {
+    Call::new("POST", format!("/v1/channels/{}/delete", escaped(name)))
+}
+
+/// Brings a deleted channel back.
+pub fn restore_channel(name: &str) -> Call<Value> {
+    Call::new("POST", format!("/v1/channels/{}/restore", escaped(name)))
+}
+
+/// Lists the deleted channels that are not erased yet.
+pub fn deleted_channels() -> Call<Value> {
+    Call::new("GET", "/v1/deleted-channels".to_owned())
+}
+
 /// Changes the title or the topic of a channel, archives it, or brings it back. In a closed cluster, only admins may do this.
 pub fn change_channel(name: &str, change: &ChannelChange) -> Call<Value> {
     Call::new("PATCH", format!("/v1/channels/{}", escaped(name))).with_body(change)

@@ -82,6 +82,8 @@ pub enum ChannelChange {
     Topic(Option<String>),
     /// Archives or restores the channel.
     Archived(bool),
+    /// `true` makes a public channel private. That cannot be undone.
+    Private(bool),
 }
 
 /// An answer about one message.

@@ -31,7 +31,7 @@ pub fn channel(key: &ChannelName) -> String {
 
 /// 0 for a public channel, else a short hash of the key. A collision costs only a needless proposal.
 pub fn readers(key: &ChannelName) -> u64 {
-    if key.is_private() { xxhash_rust::xxh3::xxh3_64(key.as_str().as_bytes()) >> 40 } else { 0 }
+    if key.is_generated() { xxhash_rust::xxh3::xxh3_64(key.as_str().as_bytes()) >> 40 } else { 0 }
 }
 
 pub fn schema() -> Schema {

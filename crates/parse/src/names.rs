@@ -164,7 +164,7 @@ mod tests {
     fn the_key_of_a_private_conversation_is_never_folded() {
         for text in ["GABCDEFGHIJKLMNOPQRST", "D234567ABCDEFGHIJKLMN", "#GABCDEFGHIJKLMNOPQRST"] {
             let name = channel(text).expect("a private conversation");
-            assert!(name.is_private() && name.as_str() == text.trim_start_matches('#'), "{text}");
+            assert!(name.is_generated() && name.as_str() == text.trim_start_matches('#'), "{text}");
         }
         for text in ["GABCDEFGHIJKLMNOPQRS", "GABCDEFGHIJKLMNOPQRS1", "CABCDEFGHIJKLMNOPQRST", "GaBCDEFGHIJKLMNOPQRST"]
         {

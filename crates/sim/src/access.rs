@@ -83,7 +83,7 @@ impl Access {
 
     /// Whether the user could see a channel after this entry.
     pub fn sees(&self, channel: &ChannelName, user: &UserName, at: Index) -> bool {
-        !channel.is_private() || holds(self.members.get(&(channel.clone(), user.clone())), at)
+        !channel.is_generated() || holds(self.members.get(&(channel.clone(), user.clone())), at)
     }
 
     /// Whether the user was a member, and is none now.

@@ -175,7 +175,7 @@ impl Alerts {
     }
 
     fn follow_lost_channel(&mut self, channel: &ChannelName) {
-        if channel.is_private() && Feature::ReviewsOfMembers.is_in(self.accounts.version) {
+        if channel.is_generated() && Feature::ReviewsOfMembers.is_in(self.accounts.version) {
             let teams = self.teams.iter().filter(|(_, team)| team.channel == *channel).map(|(id, _)| *id);
             for id in Vec::from_iter(teams) {
                 self.request_review(id);

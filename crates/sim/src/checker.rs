@@ -16,8 +16,8 @@ use super::event_checker::Events;
 use super::oracle::Oracle;
 use super::reference::Reference;
 use lockstep_chat::{
-    Action, Caller, ChannelName, Found, Message, Outcome, Proof, Query, ReadMessage, ReadReplies, Refusal, STARS_MAX,
-    UserName,
+    Action, Caller, ChannelName, Found, Message, Outcome, Proof, Query, ReadMessage, ReadReplies, ReadRestrictions,
+    Refusal, STARS_MAX, UserName,
 };
 use lockstep_protocol::feed::Event;
 use lockstep_protocol::ids::{Attempt, Hash, Incarnation, Index, Peer, Timestamp, ViewNumber, Voter};
@@ -309,8 +309,22 @@ impl Checker {
                     && reported.message().is_some_and(is_like)
                     && access.was_seen_since(&message.channel, user, floor)
             }
-            None => outcome == did,
+            None => outcome == did || self.shows_namesake(outcome, did),
         }
+    }
+
+    /// A repeated request shows the channel that has the key by then, which is a new one if the first was erased.
+    fn shows_namesake(&self, outcome: &Outcome, did: &Outcome) -> bool {
+        let (Outcome::Channel { channel: shown, created }, Outcome::Channel { channel, created: did_create }) =
+            (outcome, did)
+        else {
+            return false;
+        };
+        let restrictions = self.reference.as_ref().and_then(|store| store.read(ReadRestrictions { known: None })?);
+        let reused_at = restrictions.and_then(|all| all.by_channel.get(&channel.name)?.reused_at);
+        (&shown.name, created) == (&channel.name, did_create)
+            && channel.created_at < shown.created_at
+            && Some(shown.created_at) <= reused_at
     }
 
     fn written(&mut self, (operation, floor): (&Operation, Index), outcome: &Outcome, receipt: Receipt) -> Checked {

@@ -82,7 +82,7 @@ impl Events {
 fn without_later_changes(found: Found, at: Timestamp) -> Found {
     let (mut found, mut notes) = found.split();
     if let Found::Message(message) = &mut found
-        && message.channel.is_private()
+        && message.channel.is_generated()
     {
         if notes.values().flatten().any(|note| matches!(note, Note::EditedAt(edited) if *edited > at)) {
             message.text = Text::deleted();
@@ -124,7 +124,7 @@ impl Checker {
                 None => {
                     let known = self.oracle.channel_or_removed(channel).cloned();
                     // Events of private conversations show no titles.
-                    let shown = |known: Channel| match channel.is_private() {
+                    let shown = |known: Channel| match channel.is_generated() {
                         true => Found::Channel(known),
                         false => self.oracle.access.described(&known, applied).into(),
                     };
@@ -174,7 +174,7 @@ impl Checker {
         let is_removed = is_news && matches!(change, Change::MemberRemoved { member, .. } if member == user);
         let channel = change.channel();
         let is_foreign = matches!(change, Change::ConversationRead { reader: one, .. } | Change::ConversationClosed { by: one, .. } | Change::InboxChanged { user: one } if one != user);
-        let is_readable = !channel.is_private() || is_removed || self.events.is_member(channel, user, until);
+        let is_readable = !channel.is_generated() || is_removed || self.events.is_member(channel, user, until);
         let may_know = is_readable && !is_foreign;
         let rule = if may_know { Invariant::Missed } else { Invariant::WrongAnswer };
         require(is_shown == may_know, rule, || {

@@ -200,7 +200,7 @@ impl World {
     /// The gateway passes an event on, if the client's user may know of it.
     fn show(&mut self, client: usize, item: &FeedEvent) -> Checked {
         let is_personal = matches!(item.event.change, Change::ConversationRead { .. });
-        if self.checker.reference.is_some() || (!item.event.change.channel().is_private() && !is_personal) {
+        if self.checker.reference.is_some() || (!item.event.change.channel().is_generated() && !is_personal) {
             return Ok(());
         }
         let Followers { rng, clients, .. } = &mut self.followers;

@@ -306,7 +306,7 @@ impl Oracle {
     /// Clients add only themselves to a public channel. Returns false if the operation is aborted.
     fn add_member(&mut self, (index, at): (Index, Timestamp), user: &UserName, added: &AddMember) -> bool {
         let AddMember { channel, member } = added;
-        let may = match channel.is_private() {
+        let may = match channel.is_generated() {
             true => self.access.has_account(member, index) && self.access.sees(channel, user, index),
             false => self.has_channel(channel, index),
         };
@@ -454,7 +454,7 @@ impl Oracle {
         let edit = change.edit(channel, &details);
         match &**change {
             ChannelChange::Title(title) => {
-                if channel.is_private() && *title != details.title {
+                if channel.is_generated() && *title != details.title {
                     self.access.set_channel_attribute(channel, index, &ChannelAttribute::NamedAt(Some(logged.at)));
                 }
                 details.title.clone_from(title);

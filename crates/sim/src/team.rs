@@ -7,6 +7,7 @@
 mod channels;
 mod compare;
 mod groups;
+mod lifecycle;
 mod people;
 mod timers;
 
@@ -28,6 +29,12 @@ pub(crate) const KINDS: &[Kind] = &[
     Kind::RemoveMember,
     Kind::SetReach,
     Kind::RemoveChannel,
+    Kind::CreateChannel,
+    Kind::MakePrivate,
+    Kind::RestoreChannel,
+    Kind::DeleteChannel,
+    Kind::RestoreChannel,
+    Kind::EraseChannel,
     Kind::CreateChannel,
     Kind::AddGuest,
     Kind::SetReach,
@@ -171,10 +178,14 @@ impl Team {
             }
             Action::ChangeGrant(changed) => self.set_terms(by, changed.id, &changed.terms)?,
             Action::CreateChannel(new) => {
-                need(!self.is_guest(by))?;
+                need(!self.is_guest(by) && self.may_create(&new.channel))?;
                 self.create(by, &new.channel);
             }
             Action::OpenConversation(new) => self.open(by, &new.channel, &new.opening.members)?,
+            Action::MakePrivate(made) => self.make_private(by, &made.channel)?,
+            Action::DeleteChannel(deleted) => self.delete(by, &deleted.channel)?,
+            Action::RestoreChannel(restored) => self.restore(by, &restored.channel)?,
+            Action::EraseChannel(erased) => self.erase(&erased.channel)?,
             Action::RemoveChannel(removed) => self.remove(by, &removed.channel)?,
             Action::AddMember(added) => self.add_member(by, &added.channel, &added.member)?,
             Action::RemoveMember(removed) => self.remove_member(by, &removed.channel, &removed.member)?,

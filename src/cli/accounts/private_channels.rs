@@ -65,15 +65,17 @@ impl Candidate<'_> {
 
 /// The channel of the running cluster that an operator means. See [`choose`].
 pub async fn find(operator: &Operator, typed: &str) -> Result<Option<ChannelName>, CommandError> {
-    let named = match name_in(typed) {
-        Some(name) if name.is_private() => return Ok(Some(name)),
-        Some(name) => {
-            let key = operator.read(ReadChannelKey { name }).await?.key;
-            operator.try_read(ReadChannel { channel: key.clone() }).await?.map(|_| key)
-        }
+    let key = match name_in(typed) {
+        Some(name) if name.is_generated() => return Ok(Some(name)),
+        Some(name) => Some(operator.read(ReadChannelKey { name }).await?.key),
         None => None,
     };
     let all = all(operator).await?;
+    let named = match key {
+        Some(key) if all.iter().any(|private| private.channel.name == key) => Some(key),
+        Some(key) => operator.try_read(ReadChannel { channel: key.clone() }).await?.map(|_| key),
+        None => None,
+    };
     if let Some(read) = namesakes_of(typed) {
         let namesakes = operator.service().read_or_empty(By { caller: caller(), read }).await?;
         refuse_ambiguous(typed, &namesakes, all.iter().map(Candidate::from))?;
@@ -117,13 +119,13 @@ pub fn choose<'a>(
     named: Option<ChannelName>,
     known: impl Iterator<Item = Candidate<'a>>,
 ) -> Result<Option<ChannelName>, CommandError> {
-    if typed.trim().starts_with('#') || named.as_ref().is_some_and(ChannelName::is_private) {
+    if typed.trim().starts_with('#') || named.as_ref().is_some_and(ChannelName::is_generated) {
         return Ok(named);
     }
     let wanted = typed.trim().to_lowercase();
     let has_title =
         |one: &Candidate<'_>| one.details.title.as_ref().is_some_and(|title| title.as_str().to_lowercase() == wanted);
-    let titled: Vec<_> = known.filter(|one| one.name.is_private() && has_title(one)).collect();
+    let titled: Vec<_> = known.filter(|one| one.name.is_generated() && has_title(one)).collect();
     let lines = titled.iter().map(Candidate::line).collect::<Vec<_>>().join("\n");
     match (named, &titled[..]) {
         (named, []) => Ok(named),
@@ -173,4 +175,9 @@ pub fn left_behind<'a>(before: &'a [Conversation], user: &UserName) -> Vec<(&'a 
 
 pub fn warning(listed: &Conversation, reason: &str) -> String {
     format!("the private channel {} ({}) {reason}", safe(title(listed)), listed.channel.name)
+}
+
+/// For a channel that exists. The operator reads only public ones.
+pub async fn is_private(operator: &Operator, key: &ChannelName) -> Result<bool, CommandError> {
+    Ok(key.is_generated() || operator.try_read(ReadChannel { channel: key.clone() }).await?.is_none())
 }

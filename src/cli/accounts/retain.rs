@@ -70,7 +70,7 @@ async fn older_than(
 
 /// Only a member can read a private channel. The command shows nothing but the count.
 async fn reader_of(operator: &Operator, channel: &ChannelName) -> Result<Option<UserName>, CommandError> {
-    if !channel.is_private() {
+    if !private_channels::is_private(operator, channel).await? {
         return Ok(Some(UserName::operator()));
     }
 

@@ -101,7 +101,7 @@ fn create(target: &Target, channel: &str, user: &str) -> Result<ExitCode, Comman
                 "{user} is not in the private channel {channel}; name a member with --user, or add {user} with `lockstep user admit`"
             ))
         };
-        if channel.is_private() && !is_member(&operator, &channel, &user).await? {
+        if private_channels::is_private(&operator, &channel).await? && !is_member(&operator, &channel, &user).await? {
             return Err(not_in());
         }
         if user == UserName::webhook() {
@@ -127,7 +127,7 @@ fn create(target: &Target, channel: &str, user: &str) -> Result<ExitCode, Comman
 /// Without accounts, a name that is neither a channel nor a title becomes a new public channel.
 async fn find_channel(operator: &Operator, typed: &str) -> Result<ChannelName, CommandError> {
     if let Some(known) = private_channels::find(operator, typed).await? {
-        if known.is_private() && !typed.contains(known.as_str()) && !is_made_by_admin(operator, &known).await? {
+        if known.is_generated() && !typed.contains(known.as_str()) && !is_made_by_admin(operator, &known).await? {
             return Err(CommandError::new(format!(
                 "{known} is a private channel with this title, and no admin created it. Check its members with \
                  `lockstep user channels`, and name it as {known}. For a public channel, write its name with #"

@@ -3,6 +3,7 @@
 //! Not here: the erasing itself (`storage/eraser.rs` in the crate `actors`).
 
 mod backups;
+mod channels;
 pub mod leftovers;
 mod replaced;
 
@@ -97,6 +98,7 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     }
 
     let deleted = replaced::offer_to_delete(&config, &arguments.confirmation).await?;
+    let kept_channels = channels::offer_to_erase(&operator, &arguments.confirmation).await?;
 
     let request = operator.write(RecordAct { act: Act::Erase.into() }).await?;
     let states = wait(&operator, request, patience).await;
@@ -107,7 +109,9 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let mut leftovers = leftovers::all(&operator, &config, are_backups_new).await;
     // The report of this machine's node may be older than the deletion.
     leftovers.retain(|leftover| !deleted.contains(&leftover.place));
-    let has_remainder = bucket.is_some() || leftovers.iter().any(|leftover| leftover.is_replaced_data);
+    let has_remainder =
+        bucket.is_some() || !kept_channels.is_empty() || leftovers.iter().any(|leftover| leftover.is_replaced_data);
+    leftovers.extend(kept_channels);
 
     let is_erased = !has_remainder && !states.is_empty() && states.values().all(|state| *state == State::Erased);
     let nodes = Vec::from_iter(

@@ -139,7 +139,7 @@ fn write(
     stop: &CancellationToken,
 ) -> Result<(usize, u64), CommandError> {
     let is_exported = |place: &FilePlace| {
-        let is_allowed = place.message.as_ref().is_some_and(|(channel, _)| wanted.private || !channel.is_private());
+        let is_allowed = place.message.as_ref().is_some_and(|(channel, _)| wanted.private || !channel.is_generated());
         is_allowed && matches!(what, ExportCommand::Slack(_))
     };
     let copied = async {

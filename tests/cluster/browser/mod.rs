@@ -11,6 +11,7 @@ mod assistants;
 mod calls;
 mod captures;
 mod cards;
+mod channel_lifecycle;
 mod channels;
 mod cluster;
 mod composer;

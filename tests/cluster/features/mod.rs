@@ -10,6 +10,7 @@ mod basic_endpoints;
 mod bench;
 mod calls;
 mod changes;
+mod channel_lifecycle;
 mod channel_names;
 mod client_port;
 mod commands;

@@ -56,6 +56,8 @@ struct World {
     admin: String,
     public: Things,
     private: Things,
+    /// A channel that was made private, and a deleted one. Both have the mark of the private channel.
+    lost: [Things; 2],
     /// Each with its token, and the marks that it must not see.
     callers: Vec<(&'static str, String, &'static [&'static str])>,
 }
@@ -137,6 +139,20 @@ impl World {
         let (message, file) = fill(&owner, &site, &channel, PRIVATE);
         let on_call = page(&admin, &public.user, &channel, PRIVATE);
         let private = Things { channel, message, file, on_call, ..public.clone() };
+        let lost = ["made-private", "deleted"].map(|kind| {
+            let channel = format!("{PRIVATE}-{kind}");
+            owner.does("PUT", &format!("/v1/channels/{channel}"), &Value::Null);
+            let (message, file) = fill(&owner, &site, &channel, PRIVATE);
+            let member = Person(&cluster, &tokens["member"]);
+            member.does("PUT", &format!("/v1/messages/{message}/star"), &Value::Null);
+            member.posts(&channel, &json!({ "text": PRIVATE, "thread": message }));
+            Things { channel, message, file, ..private.clone() }
+        });
+        owner.does("PATCH", &format!("/v1/channels/{}", lost[0].channel), &json!({ "private": true }));
+        for member in ["ada", "bob", "gus"] {
+            admin.does("POST", &format!("/v1/channels/{}/members", lost[1].channel), &json!({ "handle": member }));
+        }
+        admin.does("POST", &format!("/v1/channels/{}/delete", lost[1].channel), &Value::Null);
         // The guest was a member before, with a mention, a star and a followed thread out there.
         Person(&cluster, &guest).does("PUT", &format!("/v1/messages/{}/star", public.message), &Value::Null);
         Person(&cluster, &guest).posts(&public.channel, &json!({ "text": PUBLIC, "thread": public.message }));
@@ -147,12 +163,12 @@ impl World {
             ("app", format!("Bearer {}", text(&app["bot_token"])), &[PRIVATE, PUBLIC]),
             ("member", tokens["member"].clone(), &[PRIVATE]),
         ];
-        Self { admin: tokens["admin"].clone(), cluster, site, owner: token, public, private, callers }
+        Self { admin: tokens["admin"].clone(), cluster, site, owner: token, public, private, lost, callers }
     }
 
     /// The things that are hidden with these marks, and twins of them that do not exist.
     fn targets(&self, marks: &[&str]) -> Vec<(Things, Things)> {
-        let mut hidden = vec![self.private.clone()];
+        let mut hidden = [std::slice::from_ref(&self.private), &self.lost].concat();
         if marks.contains(&PUBLIC) {
             hidden.extend([self.public.clone(), Things { channel: "alias".into(), ..self.public.clone() }]);
         }
@@ -202,6 +218,11 @@ impl World {
                         reply.text().unwrap_or_default().to_lowercase(),
                     )
                 };
+                // These channels keep their names, so the attempt to create one tells of it.
+                let (method, path, _) = ask(&hidden);
+                if hidden.channel.starts_with(PRIVATE) && method == "PUT" && path.ends_with(&hidden.channel) {
+                    continue;
+                }
                 send(&twin); // A request that creates something gets another answer from its second time on.
                 let (sent, outcome, mut answer) = send(&hidden);
                 let (sent_twin, outcome_of_twin, _) = send(&twin);

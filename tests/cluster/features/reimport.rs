@@ -203,6 +203,32 @@ fn nobody_reads_what_slack_would_not_have_shown_them() {
 }
 
 #[test]
+fn a_second_import_respects_channels_that_were_made_private_or_deleted_here() {
+    let mut team = Team::new();
+    let export = |name, members: &[&str], second: u64| {
+        let day = |name: &str| json!([said("ann", second, &format!("secret {name} {second}"))]);
+        let files = [
+            users(&["ann", "ben"]),
+            ("channels.json", json!([channel("closed", members), channel("gone", members)])),
+            ("closed/2023-11-14.json", day("closed")),
+            ("gone/2023-11-14.json", day("gone")),
+        ];
+        team.export(name, &files)
+    };
+    let [first, second] = [export("first", &["ann"], 1), export("second", &["ann", "ben"], 2)];
+    team.import(&first, &[], 0);
+    let to_private = json!({ "private": true });
+    assert_eq!(team.send("ada", Request::with_body("PATCH", "/v1/channels/closed", &to_private)).status, 200);
+    assert_eq!(team.send("ada", Request::new("POST", "/v1/channels/gone/delete")).status, 200);
+
+    let report = team.import(&second, &[], 1);
+
+    assert!(report["losses"].to_string().contains("its channel was deleted here"), "{report}");
+    assert_eq!(team.finds("ann", "secret"), ["secret closed 1", "secret closed 2"]);
+    assert_eq!(team.finds("ben", "secret"), [""; 0], "he has joined at the source, where it is public");
+}
+
+#[test]
 fn an_archive_of_the_same_age_removes_members_and_adds_none() {
     let mut team = Team::new();
     let [first, second] = ["ben", "cleo"].map(|member| {

@@ -83,7 +83,9 @@ impl<'a> From<&'a AccountChange> for DetailsJson<'a> {
                 json.message = Some(Id(*id))
             }
             AccountChange::OnCall { name, .. } => json.name = name.as_ref().map(|name| name.as_str()),
-            AccountChange::Admitted { channel, .. } => json.channel = Some(channel.as_str()),
+            AccountChange::Admitted { channel, .. } | AccountChange::Channel { channel, .. } => {
+                json.channel = Some(channel.as_str())
+            }
             AccountChange::RetentionSet { channel, retention_us } => {
                 json.channel = Some(channel.as_str());
                 json.retention_days = Some(retention_us.map(|us| us / DAY_US));

@@ -3,8 +3,8 @@
 use super::paging::Place;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
-    ChangeChannel, ChannelAttribute, ChannelChange, ChannelName, CreateChannel, Invalid, Label, Purpose, ReadChannel,
-    ReadChannels, RemoveChannel, SetChannelAttribute, Topic,
+    ChangeChannel, ChannelAttribute, ChannelChange, ChannelName, CreateChannel, Invalid, Label, MakePrivate, Purpose,
+    ReadChannel, ReadChannels, RemoveChannel, SetChannelAttribute, Topic,
 };
 use lockstep_gateway::endpoint::bodies::{only_one, present};
 use lockstep_gateway::endpoint::values::{Cursor, Limit};
@@ -31,7 +31,7 @@ parameters! {
 impl Endpoint for Create {
     const SPEC: Spec = Spec::new("create_channel", Method::PUT, "/v1/channels/{channel}", Rights::All)
         .statuses(&[StatusCode::CREATED, StatusCode::OK])
-        .errors(&[Code::ChannelNotFound])
+        .errors(&[Code::ChannelNotFound, Code::NameTaken])
         .answer_bytes(0)
         .for_any_site();
     type Body = ();
@@ -159,6 +159,8 @@ pub(super) struct ChannelPatch {
     name: Option<String>,
     /// Only admins and apps post to a read-only channel. Only an admin may change this.
     read_only: Option<bool>,
+    /// `true` makes a public channel private, and the caller a member. It keeps its names. This cannot be undone.
+    private: Option<bool>,
 }
 
 impl JsonBody for ChannelPatch {
@@ -167,12 +169,21 @@ impl JsonBody for ChannelPatch {
 
 #[derive(Serialize, ToSchema)]
 pub(super) struct ChangedChannel<'a> {
-    channel: &'a str,
+    pub(super) channel: &'a str,
 }
 
 impl Endpoint for Change {
     const SPEC: Spec = Spec::new("change_channel", Method::PATCH, "/v1/channels/{channel}", Rights::All)
-        .errors(&[Code::ChannelNotFound, Code::AdminNeeded, Code::MembersFixed, Code::NameTaken])
+        .errors(&[
+            Code::ChannelNotFound,
+            Code::AdminNeeded,
+            Code::MembersFixed,
+            Code::NameTaken,
+            Code::ChannelInUse,
+            Code::ClusterOpen,
+            Code::TooManyKept,
+            Code::TooManyConversations,
+        ])
         .answer_bytes(0);
     type Body = ChannelPatch;
     type Answer<'a> = ChangedChannel<'a>;
@@ -182,6 +193,7 @@ impl Endpoint for Change {
         match patch.edit(&channel)? {
             Edit::Change(change) => context.write(ChangeChannel { channel, change: change.into() }).await?,
             Edit::Attribute(set) => context.write(SetChannelAttribute { channel, attribute: set.into() }).await?,
+            Edit::MakePrivate => context.write(MakePrivate { channel }).await?,
         };
         Reply::of(&ChangedChannel { channel: self.channel.as_str() })
     }
@@ -191,6 +203,7 @@ impl Endpoint for Change {
 enum Edit {
     Change(ChannelChange),
     Attribute(ChannelAttribute),
+    MakePrivate,
 }
 
 impl ChannelPatch {
@@ -200,6 +213,10 @@ impl ChannelPatch {
         let purpose =
             self.purpose.map(|purpose| names::line("purpose", purpose.as_deref(), Purpose::new)).transpose()?;
         let name = self.name.map(|name| new_name(channel, &name)).transpose()?;
+        if self.private == Some(false) {
+            return Err(Invalid::new("private", "must be true, because a private channel never becomes public").into());
+        }
+
         only_one::<Self, _>([
             title.map(ChannelChange::Title).map(Edit::Change),
             topic.map(ChannelChange::Topic).map(Edit::Change),
@@ -207,12 +224,13 @@ impl ChannelPatch {
             purpose.map(ChannelAttribute::Purpose).map(Edit::Attribute),
             name.map(|name| Edit::Attribute(ChannelAttribute::Name(Some(name)))),
             self.read_only.map(|is_on| Edit::Attribute(ChannelAttribute::ReadOnly(is_on.then_some(())))),
+            self.private.map(|_| Edit::MakePrivate),
         ])
     }
 }
 
 fn new_name(channel: &ChannelName, typed: &str) -> Result<ChannelName, Invalid> {
-    if channel.is_private() {
+    if channel.is_generated() {
         return Err(Invalid::new("name", "only a public channel has a name; send `title` for a private one"));
     }
     let name = ChannelName::new(&typed.trim().trim_start_matches('#').to_ascii_lowercase());

@@ -29,8 +29,7 @@ struct HeadJson<'a> {
 }
 
 impl<'a> HeadJson<'a> {
-    fn of(Channel { name, created_at, created_by }: &'a Channel, title: Option<&'a str>) -> Self {
-        let private = name.is_private();
+    fn of(Channel { name, created_at, created_by }: &'a Channel, title: Option<&'a str>, private: bool) -> Self {
         let direct = name.is_direct();
         Self {
             name: name.as_str(),
@@ -79,7 +78,11 @@ impl<'a> ConversationJson<'a> {
     pub(super) fn of(listed: &'a ListedConversation, closed: bool) -> Self {
         let Conversation { channel, details, members, newest, read, mentions } = &listed.conversation;
         Self {
-            head: HeadJson::of(channel, details.title.as_ref().map(Label::as_str)),
+            head: HeadJson::of(
+                channel,
+                details.title.as_ref().map(Label::as_str),
+                channel.name.is_private(&listed.attributes),
+            ),
             topic: details.topic.as_ref().map(Topic::as_str),
             purpose: listed.attributes.purpose.as_ref().map(Purpose::as_str),
             archived: details.is_archived,
@@ -204,7 +207,7 @@ impl Endpoint for Open {
             return Err(Invalid::new("title", "is empty; leave it out for a direct conversation").into());
         }
         let written = context.write(open_operation(Opening { title, members })?).await?;
-        let channel = HeadJson::of(&written.channel, new.title.as_deref().map(str::trim));
+        let channel = HeadJson::of(&written.channel, new.title.as_deref().map(str::trim), true);
         Ok(Reply::of(&OpenedConversation { channel })?.created_if(written.created))
     }
 }

@@ -64,7 +64,7 @@ impl Filter {
         context: &Context<'_>,
         is_key: impl Fn(&ChannelName) -> bool,
     ) -> Result<BTreeSet<ChannelName>, ApiError> {
-        let names = self.channel.iter_mut().filter(|name| !name.is_private() && !is_key(name)).take(RESOLVED_MAX);
+        let names = self.channel.iter_mut().filter(|name| !name.is_generated() && !is_key(name)).take(RESOLVED_MAX);
         try_join_all(names.map(async |name| context.api.service.key_of(name).await.map(|found| *name = found.key)))
             .await?;
         Ok(self.channel.drain(..).collect())

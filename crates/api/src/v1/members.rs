@@ -94,7 +94,7 @@ impl Endpoint for Add {
         let member = names::handle(&new.handle)?;
         match context.write(AddMember { channel: channel.clone(), member: member.clone() }).await {
             Err(ApiError::Operation { error: OperationError::Refused(Refusal::UserNotFound(_)), .. })
-                if !channel.is_private() =>
+                if !channel.is_generated() =>
             {
                 Err(ApiError::JoinForOther)
             }

@@ -10,6 +10,7 @@ mod closing;
 pub mod cluster;
 pub mod company;
 pub mod conversations;
+mod deleted_channels;
 mod devices;
 mod directory;
 mod downloads;
@@ -139,6 +140,9 @@ fn account_routes() -> Vec<Route> {
         Route::of::<members::Add>(),
         Route::of::<members::Remove>(),
         Route::of::<channels::Change>(),
+        Route::of::<deleted_channels::Delete>(),
+        Route::of::<deleted_channels::List>(),
+        Route::of::<deleted_channels::Restore>(),
         Route::of::<pictures::GetPicture>(),
         Route::of::<pictures::Set>(),
         Route::of::<pictures::Remove>(),

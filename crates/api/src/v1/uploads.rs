@@ -200,7 +200,7 @@ impl Uploader<'_> {
         let reserve = || self.context.write_as(self.caller(), Some(key), begun.clone());
         match reserve().await {
             Err(ApiError::Operation { error: OperationError::ChannelNotFound { channel }, .. })
-                if self.context.api.rules.creates && !channel.is_private() =>
+                if self.context.api.rules.creates && !channel.is_generated() =>
             {
                 self.context.write_as((self.me.clone(), self.vouched_proof()), None, CreateChannel { channel }).await?;
                 Ok(FileId(reserve().await?.at))

@@ -166,12 +166,12 @@ impl Endpoint for Create {
         let user = UserName::webhook();
         // Refuses a caller who is no admin, before any step has an effect.
         context.read(ReadWebhooks { limit: 1, before: None }).await?;
-        let channel = context.unambiguous(typed).await?;
-        let channel = context.read(ReadChannel { channel }).await?.channel.name;
+        let found = context.read(ReadChannel { channel: context.unambiguous(typed).await? }).await?;
+        let channel = found.channel.name;
         confirm(context, new.password).await?;
         let admin = Caller { user: context.me()?, proof: context.caller.proof };
         context.api.service.prepare_webhook_account(&admin).await?;
-        if channel.is_private() {
+        if channel.is_private(&found.attributes) {
             context.write_with_fresh_key(AddMember { channel: channel.clone(), member: user.clone() }).await?;
         }
         let secret = secrets::generate_token()?;

@@ -15,6 +15,7 @@ pub mod reads;
 use crate::accounts::grants::{self, GrantTerms};
 use crate::accounts::{self, Token};
 use crate::request::operation::MessageToChange;
+use crate::request::restrictions;
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::hints::Hints;
@@ -113,7 +114,7 @@ impl<'s> Authorizer<'s> {
             (_, TokenKind::Assistant(_)) => false,
             (Right::Read, TokenKind::Program { scope, .. }) => *scope != Scope::Post,
             (Right::Post(channel), TokenKind::Webhook { channel: own }) => {
-                channel == own || !(channel.is_private() || own.is_private())
+                channel == own || !(restrictions::is_private(store, own)? || restrictions::is_private(store, channel)?)
             }
             (Right::Post(_) | Right::ContinueUpload, TokenKind::Program { scope, .. }) => *scope != Scope::Read,
             (_, TokenKind::Program { scope: Scope::Read | Scope::Post, .. } | TokenKind::Webhook { .. }) => false,

@@ -22,7 +22,7 @@ use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, decode, encode};
 use crate::types::caller::{TokenHash, TokenKind};
 use crate::types::ids::TokenId;
-use crate::types::names::{Label, Password, UserName};
+use crate::types::names::{ChannelName, Label, Password, UserName};
 use crate::types::old_rule::OldRule;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
@@ -255,6 +255,14 @@ pub(crate) fn sign_out_everybody(store: &mut Overlay<'_>) -> Result<()> {
         }
     }
     Ok(())
+}
+
+/// The webhooks of a channel, with the suspended ones. Reads every token.
+pub(crate) fn webhooks_of(store: &Overlay<'_>, channel: &ChannelName) -> Result<Vec<Token>> {
+    let mut all = store.records::<Token>(&keys::all_tokens())?;
+    all.extend(suspension::all_tokens(store)?.into_iter().map(|suspended| suspended.token));
+    all.retain(|token| matches!(&token.kind, TokenKind::Webhook { channel: own } if own == channel));
+    Ok(all)
 }
 
 /// A user's tokens, the newest first. It includes the suspended ones.

@@ -169,7 +169,7 @@ fn a_public_grant_reaches_later_channels_and_nothing_private() {
     let inbox = read(&cluster, ReadInbox { user: user("bob"), reasons: Vec::new(), limit: 10, before: None });
     assert_eq!(Vec::from_iter(inbox.expect("the inbox").by_id.into_keys()), [first, second]);
     let joined = read(&cluster, ReadJoined { user: user("bob") }).expect("a list");
-    assert!(joined.iter().all(|one| !one.conversation.channel.name.is_private()));
+    assert!(joined.iter().all(|one| !one.conversation.channel.name.is_generated()));
 
     cluster.by("ada", create("later")).expect("created");
     assert_eq!(write(&mut cluster, marked("later", None)), None);

@@ -52,6 +52,11 @@ fn all_running(store: &Overlay<'_>) -> Result<Vec<RunningCall>> {
     index(store)?.into_iter().filter_map(|entry| with_note(store, entry).transpose()).collect()
 }
 
+/// For a channel whose messages are gone.
+pub(crate) fn forget(store: &mut Overlay<'_>, channel: &ChannelName) -> Result<()> {
+    store.delete_if_present(key(channel)).map(drop)
+}
+
 /// Only those who may write in a conversation take part in its calls.
 fn require_writer(store: &Overlay<'_>, channel: &ChannelName, user: &UserName) -> Result<(), Failure> {
     conversations::require_writable(store, channel, user)?;

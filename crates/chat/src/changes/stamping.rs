@@ -43,7 +43,7 @@ fn is_direct(names: &[u8]) -> bool {
 }
 
 fn team_list_of(key: &[u8]) -> Option<&'static str> {
-    const PREFIXES: [(&[u8], &str); 13] = [
+    const PREFIXES: [(&[u8], &str); 14] = [
         (b"p", PEOPLE),
         (b"D", PEOPLE),
         (b"c", CHANNELS),
@@ -51,6 +51,7 @@ fn team_list_of(key: &[u8]) -> Option<&'static str> {
         (b"d+\0", CHANNELS),
         (b"C+\0", CHANNELS),
         (b"Gr\0", CHANNELS),
+        (b"Grestriction\0", CHANNELS),
         (b"dG", TITLES),
         (b"d-\0G", TITLES),
         (b"Greach\0", GUESTS),
@@ -146,6 +147,8 @@ impl Stamper<'_> {
             self.set(Part::Person, names);
         } else if let Some(names) = words.strip_prefix(b"group\0u\0") {
             self.access(names);
+        } else if let Some(names) = words.strip_prefix(b"restriction\0") {
+            self.head(names);
         }
     }
 }

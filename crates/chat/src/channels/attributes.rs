@@ -22,6 +22,15 @@ crate::types::attributes::attributes! {
     ReadOnly(read_only: ()),
     /// The last change of the bookmarks, while there are any. Only `bookmarks::put` sets it.
     BookmarkedAt(bookmarked_at: Timestamp),
+    /// The channel was public, and is private now. Only answers have it: the store keeps a `Restriction`.
+    MadePrivate(made_private: ()) since 14,
+}
+
+impl ChannelName {
+    /// Whether only members see the conversation that has this key and these attributes.
+    pub fn is_private(&self, attributes: &ChannelAttributes) -> bool {
+        self.is_generated() || attributes.made_private.is_some()
+    }
 }
 
 /// The user who set a text, and the time.
@@ -32,9 +41,8 @@ impl ChannelAttribute {
         match self {
             Self::Purpose(_) => Some(ChannelEdit::Purpose),
             Self::Name(_) => Some(ChannelEdit::Name),
-            Self::NamedAt(_) | Self::TopicSet(_) | Self::PurposeSet(_) | Self::ReadOnly(_) | Self::BookmarkedAt(_) => {
-                None
-            }
+            Self::NamedAt(_) | Self::TopicSet(_) | Self::PurposeSet(_) | Self::ReadOnly(_) => None,
+            Self::BookmarkedAt(_) | Self::MadePrivate(_) => None,
         }
     }
 }

@@ -7,6 +7,7 @@
 
 use crate::channels::attributes::ChannelAttributes;
 use crate::request::read::Reader;
+use crate::request::restrictions;
 use crate::table::failure::{Failure, require};
 use crate::table::kv::{Direction, ReadKv, Result};
 use crate::table::overlay::{Overlay, encode};
@@ -38,7 +39,7 @@ impl ChannelChange {
     /// `None` if bots would see no difference.
     pub fn edit(&self, channel: &ChannelName, old: &Details) -> Option<ChannelEdit> {
         match self {
-            Self::Title(title) => (channel.is_private() && *title != old.title).then_some(ChannelEdit::Name),
+            Self::Title(title) => (channel.is_generated() && *title != old.title).then_some(ChannelEdit::Name),
             Self::Topic(topic) => (*topic != old.topic).then_some(ChannelEdit::Topic),
             Self::Archived(on) => (*on != old.is_archived).then_some(ChannelEdit::Archived(*on)),
             Self::Retention(_) => None,
@@ -148,6 +149,12 @@ pub(crate) fn members(
 
 pub(crate) fn attributes(store: &Overlay<'_>, channel: &ChannelName) -> Result<ChannelAttributes> {
     Ok(store.read(&keys::channel_attributes(channel))?.unwrap_or_default())
+}
+
+/// The attributes for an answer.
+pub(crate) fn shown_attributes(store: &Overlay<'_>, channel: &ChannelName) -> Result<ChannelAttributes> {
+    let is_made_private = !channel.is_generated() && restrictions::of(store, channel)?.is_private;
+    Ok(ChannelAttributes { made_private: is_made_private.then_some(()), ..attributes(store, channel)? })
 }
 
 pub(crate) fn put_attributes(store: &mut Overlay<'_>, channel: &ChannelName, attributes: &ChannelAttributes) {

@@ -34,7 +34,7 @@ struct Counts {
 
 impl Counts {
     fn of_kind(&mut self, channel: &ChannelName) -> &mut usize {
-        match (channel.is_private(), channel.is_direct()) {
+        match (channel.is_generated(), channel.is_direct()) {
             (_, true) => &mut self.direct,
             (true, false) => &mut self.private,
             (false, false) => &mut self.public,
@@ -99,7 +99,7 @@ fn has_space(store: &Overlay<'_>, channel: &ChannelName, user: &UserName, by: &U
     let imposed = match (by == user, channel.is_direct()) {
         (true, _) => 0,
         (false, true) => begun(store, user, by)?,
-        (false, false) if channel.is_private() => private,
+        (false, false) if channel.is_generated() => private,
         (false, false) => public,
     };
     Ok(public + private + direct < JOINED_MAX && imposed < ADDED_MAX)

@@ -14,6 +14,7 @@ pub mod titles;
 use crate::request::context::Context;
 use crate::request::reach;
 use crate::request::read::Reader;
+use crate::request::restrictions::{self, Restriction};
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::kv::Result;
@@ -40,6 +41,24 @@ pub(crate) fn find(store: &Overlay<'_>, name: &ChannelName) -> Result<Option<Cha
     Ok(if is_removed { None } else { known })
 }
 
+/// Also finds a deleted channel until it is erased. Such a channel still holds its names.
+pub(crate) fn find_including_deleted(store: &Overlay<'_>, name: &ChannelName) -> Result<Option<Channel>> {
+    let Some(channel) = read(store, name, keys::channel)? else { return Ok(None) };
+    let is_kept = !store.has(&keys::removed(name))? || restrictions::of(store, name)?.unfinished_deletion().is_some();
+    Ok(is_kept.then_some(channel))
+}
+
+/// Refuses the key of a deleted channel, and that of one which was made private. Every operation that may create a channel
+/// must call this, unless it writes to an existing one.
+///
+/// The key of a private channel never becomes free. Webhooks, scheduled messages, imports and backups name a channel by its
+/// key, so they would carry private content into a later, public channel.
+pub(crate) fn require_free_key(store: &Overlay<'_>, key: &ChannelName) -> Result<(), Failure> {
+    let restriction = restrictions::of(store, key)?;
+    require(!restriction.is_private, Refusal::NameTaken(key.clone()))?;
+    require(restriction.unfinished_deletion().is_none(), Refusal::NameOfDeletedChannel(key.clone()))
+}
+
 pub(crate) fn require_known(store: &Overlay<'_>, name: &ChannelName) -> Result<Channel, Failure> {
     if let Some(channel) = find(store, name)? {
         return Ok(channel);
@@ -52,8 +71,9 @@ pub(crate) fn require_known(store: &Overlay<'_>, name: &ChannelName) -> Result<C
 pub(crate) fn public_keys(store: &Overlay<'_>, names: &[ChannelName]) -> Result<Vec<ChannelName>, Failure> {
     let mut found = Vec::new();
     for name in names {
-        require(!name.is_private(), Refusal::ChannelNotFound(name.clone()))?;
-        found.push(require_known(store, &renames::key_of(store, name)?)?.name);
+        let key = renames::key_of(store, name)?;
+        require(!restrictions::is_private(store, &key)?, Refusal::ChannelNotFound(name.clone()))?;
+        found.push(require_known(store, &key)?.name);
     }
     found.sort();
     found.dedup();
@@ -80,13 +100,20 @@ pub(crate) fn find_or_create(
     name: &ChannelName,
     user: &UserName,
 ) -> Result<(Channel, bool)> {
+    if let Some(channel) = find(context.store, name)? {
+        return Ok((channel, false));
+    }
+    // An erased channel does not return. Its key goes to a new one.
+    if restrictions::is_deleted(context.store, name)? {
+        context.store.delete(keys::former_channel(name));
+        let restriction = Restriction { reused_at: Some(context.at), ..Restriction::default() };
+        restrictions::put(context.store, name, &restriction, context.at);
+    }
+
     if let Some(channel) = read(context.store, name, keys::channel)? {
-        let is_removed = context.store.has(&keys::removed(name))?;
-        if is_removed {
-            context.store.delete(keys::removed(name));
-            restore(context, name, user)?;
-        }
-        return Ok((channel, is_removed));
+        context.store.delete(keys::removed(name));
+        restore(context, name, user)?;
+        return Ok((channel, true));
     }
     let former = context.store.read(&keys::former_channel(name))?;
     if former.is_some() {
@@ -99,7 +126,7 @@ pub(crate) fn find_or_create(
 }
 
 fn restore(context: &mut Context<'_, '_, '_>, name: &ChannelName, user: &UserName) -> Result<()> {
-    if !context.replays(OldRule::NoNameTimes) && !name.is_private() {
+    if !context.replays(OldRule::NoNameTimes) && !name.is_generated() {
         context.store.put(keys::name_taken(name), encode(&context.at));
     }
     if !context.replays(OldRule::RestoreKeepsGuests) && !name.is_direct() {
@@ -122,15 +149,16 @@ fn drop_limited_members(context: &mut Context<'_, '_, '_>, name: &ChannelName) -
 
 /// The conversation, if it exists and the reader may see it.
 pub(crate) fn require_visible(store: &Overlay<'_>, reader: Reader<'_>, name: &ChannelName) -> Result<Channel, Failure> {
-    // A limited reader's membership is stored under the channel's key. `require_known` then names that key.
-    let may_see = reader.may_see(store, name)? || reader.may_see(store, &renames::key_of(store, name)?)?;
-    require(may_see, Refusal::ChannelNotFound(name.clone()))?;
-    require_known(store, name)
+    let found = find(store, name)?;
+    // The refusal of `require_known` names the key behind a further name, so it needs the same right.
+    let key = if found.is_some() { name.clone() } else { renames::key_of(store, name)? };
+    require(reader.may_see(store, &key)?, Refusal::ChannelNotFound(name.clone()))?;
+    found.map_or_else(|| require_known(store, name), Ok)
 }
 
 /// Like `require_visible`. It hides a channel outside of the grant also behind another name.
 pub(crate) fn require_granted(store: &Overlay<'_>, reader: Reader<'_>, name: &ChannelName) -> Result<(), Failure> {
-    require(reader.is_granted(&renames::key_of(store, name)?), Refusal::ChannelNotFound(name.clone()))?;
+    require(reader.is_granted(store, &renames::key_of(store, name)?)?, Refusal::ChannelNotFound(name.clone()))?;
     require_visible(store, reader, name).map(drop)
 }
 

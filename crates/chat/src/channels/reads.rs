@@ -3,10 +3,11 @@
 use crate::channels::attributes::ChannelAttributes;
 use crate::channels::conversations::{self, Conversation, Details};
 use crate::request::read::{Cost, Read, Reader};
+use crate::request::restrictions;
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::keys;
-use crate::table::kv::{Direction, ReadKv, Result, Table};
+use crate::table::kv::{Direction, Result, Table};
 use crate::table::overlay::{Overlay, decode};
 use crate::table::scan::{self, Capacity};
 use crate::types::model::{Channel, PAGE_MAX};
@@ -14,7 +15,7 @@ use crate::types::names::{ChannelName, UserName};
 use crate::{accounts, channels};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-use std::ops::ControlFlow;
+use std::ops::{Bound, ControlFlow};
 
 /// How many private channels a page for operators has, and how many members of each it names.
 const OVERVIEW_MAX: (usize, usize) = (100, 20);
@@ -31,7 +32,7 @@ pub struct DescribedChannel {
 impl DescribedChannel {
     pub(crate) fn of(store: &Overlay<'_>, channel: Channel) -> Result<Self> {
         let details = store.read(&keys::details(&channel.name))?;
-        Ok(Self { details, attributes: conversations::attributes(store, &channel.name)?, channel })
+        Ok(Self { details, attributes: conversations::shown_attributes(store, &channel.name)?, channel })
     }
 }
 
@@ -71,8 +72,9 @@ pub struct ReadChannels {
 
 impl ReadChannels {
     fn among(&self, store: &Overlay<'_>, names: &[ChannelName]) -> Result<(Vec<Channel>, bool)> {
-        let names = names.iter().filter(|name| !name.is_private() && Some(*name) > self.after.as_ref());
-        let mut rest = names.filter_map(|name| channels::find(store, name).transpose());
+        let public = |name| if restrictions::is_private(store, name)? { Ok(None) } else { channels::find(store, name) };
+        let later = names.iter().filter(|name| Some(*name) > self.after.as_ref());
+        let mut rest = later.filter_map(|name| public(name).transpose());
         let page = rest.by_ref().take(self.limit.clamp(1, PAGE_MAX) as usize).collect::<Result<_>>()?;
         Ok((page, rest.next().is_some()))
     }
@@ -86,7 +88,7 @@ impl Read for ReadChannels {
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<ChannelPage, Failure> {
         let (channels, has_more) = match reader.limited_to(store)? {
             Some(own) => self.among(store, &own)?,
-            None => public_channels(store.kv(), self.limit, self.after.as_ref())?,
+            None => public_channels(store, self.limit, self.after.as_ref())?,
         };
         let each = |key: fn(&ChannelName) -> Vec<u8>| Vec::from_iter(channels.iter().map(|channel| key(&channel.name)));
         let details = scan::each(store.kv(), &each(keys::details))?;
@@ -98,17 +100,22 @@ impl Read for ReadChannels {
     }
 }
 
-fn public_channels(kv: &dyn ReadKv, limit: u32, after: Option<&ChannelName>) -> Result<(Vec<Channel>, bool)> {
-    let removed = BTreeSet::from_iter(scan::all(kv, &keys::all_removed(after), |key, _| Ok(key[1..].to_vec()))?);
+fn public_channels(store: &Overlay<'_>, limit: u32, after: Option<&ChannelName>) -> Result<(Vec<Channel>, bool)> {
+    let kv = store.kv();
+    let name_of = |key: &[u8], _: &[u8]| keys::name_of(key, 0, ChannelName::new);
+    let mut hidden = BTreeSet::from_iter(scan::all(kv, &keys::all_removed(after), name_of)?);
+    hidden.extend(restrictions::all(store)?.made_private().cloned());
+
     let mut channels = Vec::new();
     let mut space = Capacity::of(limit);
     kv.scan(Table::Store, &keys::channels(after), Direction::Forward, &mut |key, value| {
-        if removed.contains(&key[1..]) {
+        let name = name_of(key, value)?;
+        if hidden.contains(&name) {
             return Ok(ControlFlow::Continue(()));
         }
         let taken = space.take(value.len());
         if taken.is_continue() {
-            channels.push(channels::named(keys::name_of(key, 0, ChannelName::new)?, decode(key, value)?));
+            channels.push(channels::named(name, decode(key, value)?));
         }
         Ok(taken)
     })?;
@@ -173,9 +180,14 @@ impl Read for ReadPrivateChannels {
         let (channels_max, members_max) = OVERVIEW_MAX;
         let mut listed = Vec::new();
         let mut after = self.after.clone();
+        let made_private = BTreeSet::from_iter(restrictions::all(store)?.made_private().cloned());
         while listed.len() < channels_max {
             let name_of = |key: &[u8], _: &[u8]| keys::name_of(key, 0, ChannelName::new);
-            after = scan::first(store.kv(), &keys::titled_channels(after.as_ref()), Direction::Forward, name_of)?;
+            let titled = keys::titled_channels(after.as_ref());
+            let generated = scan::first(store.kv(), &titled, Direction::Forward, name_of)?;
+            let named =
+                made_private.range((after.as_ref().map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded));
+            after = generated.into_iter().chain(named.take(1).cloned()).min();
             let Some(name) = &after else { break };
             let Some(channel) = channels::find(store, name)? else { continue };
             let mut members = Vec::new();
@@ -186,7 +198,7 @@ impl Read for ReadPrivateChannels {
             }
             let details = conversations::details(store, name)?;
             let conversation = Conversation { channel, details, members, newest: None, read: None, mentions: 0 };
-            listed.push(ListedConversation { conversation, attributes: conversations::attributes(store, name)? });
+            listed.push(ListedConversation { conversation, attributes: conversations::shown_attributes(store, name)? });
         }
         Ok(listed)
     }

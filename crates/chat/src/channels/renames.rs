@@ -5,6 +5,7 @@
 //! - The store refuses a further name with `Refusal::OtherName`. The gateway then repeats the request with the key.
 
 use crate::request::read::{Cost, Read, Reader};
+use crate::request::restrictions;
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
@@ -15,10 +16,14 @@ use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
+fn is_taken(store: &Overlay<'_>, key: &ChannelName) -> Result<bool> {
+    Ok(super::find_including_deleted(store, key)?.is_some() || restrictions::of(store, key)?.is_private)
+}
+
 /// The key for which a further name stands. The names of a removed channel are free.
 fn other_key(store: &Overlay<'_>, name: &ChannelName) -> Result<Option<ChannelName>> {
     let Some(key) = store.read::<ChannelName>(&keys::further_name(name))? else { return Ok(None) };
-    Ok((super::find(store, name)?.is_none() && super::find(store, &key)?.is_some()).then_some(key))
+    Ok((!is_taken(store, name)? && is_taken(store, &key)?).then_some(key))
 }
 
 /// The key for any name. Does not check that the channel exists.
@@ -34,8 +39,8 @@ pub(crate) fn require_key(store: &Overlay<'_>, name: &ChannelName) -> Result<(),
 /// Refuses a name that `channel` cannot get. A private conversation has a title instead.
 pub(crate) fn require_free(store: &Overlay<'_>, name: &ChannelName, channel: &ChannelName) -> Result<(), Failure> {
     let key = key_of(store, name)?;
-    let is_free = key == *channel || super::find(store, &key)?.is_none();
-    require(is_free && !name.is_private() && !channel.is_private(), Refusal::NameTaken(name.clone()))
+    let is_free = key == *channel || !is_taken(store, &key)?;
+    require(is_free && !name.is_generated() && !channel.is_generated(), Refusal::NameTaken(name.clone()))
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

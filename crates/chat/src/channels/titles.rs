@@ -54,7 +54,7 @@ pub(crate) fn require_creatable(
     user: &UserName,
     version: u16,
 ) -> Result<(), Failure> {
-    if name.is_private() {
+    if name.is_generated() {
         return Ok(());
     }
 
@@ -98,7 +98,7 @@ impl Read for ReadNamesakes {
         let reader = if reader.name() == Some(&UserName::operator()) { Reader::Unrestricted } else { reader };
         let found = ReadChannelKey { name: self.name.clone() }.answer(store, reader)?;
         let Some(public) = find(store, &found.key)? else { return Ok(Namesakes::default()) };
-        if public.name.is_private() || !reader.may_see(store, &public.name)? {
+        if public.name.is_generated() || !reader.may_see(store, &public.name)? {
             return Ok(Namesakes::default());
         }
 

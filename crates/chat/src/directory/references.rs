@@ -114,7 +114,7 @@ impl Read for ReadReferences {
         let mut found = Box::<References>::default();
         self.0.add_users(store, reader, &mut found)?;
         self.0.add_threads(store, reader, &mut found)?;
-        for name in self.0.channels.iter().take(REFERENCES_MAX).filter(|name| !name.is_private()) {
+        for name in self.0.channels.iter().take(REFERENCES_MAX).filter(|name| !name.is_generated()) {
             let key = renames::key_of(store, name)?;
             if channels::find(store, &key)?.is_some() && reader.may_see(store, &key)? {
                 found.channels.insert(name.clone(), key);

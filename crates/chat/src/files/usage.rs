@@ -3,6 +3,7 @@
 use crate::channels::conversations;
 use crate::files::Record;
 use crate::request::read::{Cost, Read, Reader};
+use crate::request::restrictions;
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::keys;
@@ -79,13 +80,21 @@ impl Read for ReadFileUsage {
         let mut users = BTreeMap::<UserName, FileSum>::new();
         store.kv().scan(Table::Store, &keys::all_files(), Direction::Forward, &mut |key, value| {
             let file: Record = decode(key, value)?;
-            let is_private = file.channel.is_private() || file.channel == *ACCOUNTS;
+            let is_private = file.channel.is_generated() || file.channel == *ACCOUNTS;
             let place = if is_private { &mut usage.private } else { channels.entry(file.channel.clone()).or_default() };
             place.add(&file);
             users.entry(file.user.clone()).or_default().add(&file);
             usage.all.add(&file);
             Ok(ControlFlow::Continue(()))
         })?;
+        for (channel, restriction) in restrictions::all(store)?.by_channel {
+            if !restriction.is_open()
+                && let Some(sum) = channels.remove(&channel)
+            {
+                usage.private.files += sum.files;
+                usage.private.bytes += sum.bytes;
+            }
+        }
         for (channel, sum) in largest(channels) {
             let title = conversations::details(store, &channel)?.title;
             usage.channels.push((channel, title, sum));

@@ -129,7 +129,7 @@ fn find_by_origin(store: &Overlay<'_>, source: Source, id: &str) -> Result<Optio
     store.read::<UserName>(&origin_key(source, id))?.map_or(Ok(None), |group| find(store, &group))
 }
 
-fn all(store: &Overlay<'_>) -> Result<Vec<Group>> {
+pub(crate) fn all(store: &Overlay<'_>) -> Result<Vec<Group>> {
     memo::recall(store.memo(), (Fact::Groups, stamps::GROUPS), || store.records(&under(&key("g", &[]), None)))
 }
 

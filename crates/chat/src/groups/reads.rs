@@ -4,6 +4,7 @@ use super::{Group, all, find, find_by_origin, members, of_user};
 use crate::channels::reads::MemberPage;
 use crate::request::reach;
 use crate::request::read::{Cost, Read, Reader};
+use crate::request::restrictions;
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
@@ -11,6 +12,7 @@ use crate::table::overlay::Overlay;
 use crate::types::model::PAGE_MAX;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::people::{PeopleRefusal, Reach, Source};
+use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -92,6 +94,9 @@ pub struct Visibility {
     pub groups: Vec<UserName>,
     /// `None` if the user knows everybody.
     pub people: Option<BTreeSet<UserName>>,
+    /// Tells a gateway whether its `Restrictions` are current. It is no part of the released encoding, so it travels beside it.
+    #[serde(skip)]
+    pub restrictions_changed_at: Option<Timestamp>,
 }
 
 /// The caller's own `Visibility`.
@@ -110,6 +115,7 @@ impl Read for ReadVisibility {
             channels: reach::conversations(store, user)?,
             groups: of_user(store, user)?.into_iter().map(|(group, _)| group).collect(),
             people: reader.known_people(store)?,
+            restrictions_changed_at: restrictions::changed_at(store)?,
         }))
     }
 }

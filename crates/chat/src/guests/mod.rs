@@ -12,6 +12,7 @@ use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::reach;
+use crate::request::restrictions;
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
@@ -89,7 +90,9 @@ pub(crate) fn demote(
     is_kept: impl Fn(&Overlay<'_>, &ChannelName) -> Result<bool>,
 ) -> Result<(), Failure> {
     set_reach(context, user, (Reach::Guest, None))?;
-    Ok(leave_channels(context, user, |store, channel| Ok(!channel.is_private() && !is_kept(store, channel)?))?)
+    Ok(leave_channels(context, user, |store, channel| {
+        Ok(!restrictions::is_private(store, channel)? && !is_kept(store, channel)?)
+    })?)
 }
 
 /// The channels and the end of a guest.
@@ -121,7 +124,11 @@ impl GuestAccess {
         let done = set_reach(context, user, (Reach::Guest, self.ends_at))?;
         if self.channels.is_some() {
             let must_leave = |store: &Overlay<'_>, channel: &ChannelName| {
-                Ok(!keys.contains(channel) && (!was_guest || conversations::may_see(store, channel, caller)?))
+                // A deleted channel would otherwise return to the guest when it is restored.
+                let is_replaced = !was_guest
+                    || conversations::may_see(store, channel, caller)?
+                    || restrictions::is_deleted(store, channel)?;
+                Ok(is_replaced && !keys.contains(channel))
             };
             leave_channels(context, user, must_leave)?;
         }

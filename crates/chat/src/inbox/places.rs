@@ -70,13 +70,13 @@ impl<'a> Walk<'a> {
         Ok(Self { store, user, public_left })
     }
 
-    /// The conversations that the user may see, each with its newest mention.
+    /// The conversations that the user may see, apart from their restrictions, each with its newest mention.
     /// In each key of the index, a conversation follows the prefix `index.from`.
     fn conversations(&mut self, index: &KeyRange) -> Result<Vec<(ChannelName, Timestamp)>> {
         let mut found = Vec::new();
         let mut next = self.first_from(index, "")?;
         while let Some((channel, key)) = next {
-            if !channel.is_private() && self.public_left > 0 {
+            if !channel.is_generated() && self.public_left > 0 {
                 self.public_left -= 1;
             } else if !self.store.has(&keys::joined(self.user, &channel))? {
                 next = self.jump(index, &channel)?;

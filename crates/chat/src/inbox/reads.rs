@@ -88,13 +88,13 @@ impl Read for ReadInbox {
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Self::Output, Failure> {
         let limit = self.limit.clamp(1, PAGE_MAX) as usize;
         let has_reason = |item: &Item| self.reasons.is_empty() || self.reasons.contains(&item.reason);
-        let keeps = |item: &Item| Ok(has_reason(item) && reader.is_granted(&item.channel));
+        let keeps = |item: &Item| Ok(has_reason(item) && reader.is_granted(store, &item.channel)?);
         let channels = if let Reader::Assistant(_, granted) = reader { granted.named() } else { &[] };
         let wanted = Wanted { before: self.before, channels, keeps: &keeps, ..Wanted::newest(limit + 1, limit + 1) };
         let Collected { mut items, complete_from, .. } = if reader.is_public_only() {
             // A busy direct conversation would otherwise end the page, and its cursor would tell of that.
-            let mut public = candidates::all(store, &self.user)?;
-            public.retain(|candidate| reader.is_granted(&candidate.channel));
+            let all = candidates::all(store, &self.user)?;
+            let mut public = crate::table::scan::filtered(all, |one| reader.is_granted(store, &one.channel))?;
             candidates::read_positions(store, &self.user, &mut public)?;
             sources::collect_in(store, &self.user, wanted, &public)?
         } else {

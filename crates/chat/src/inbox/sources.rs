@@ -8,6 +8,7 @@ use super::rules::{Item, Standing};
 use super::{follows, reminders};
 use crate::channels::conversations;
 use crate::inbox::group_mentions::Joined;
+use crate::request::restrictions;
 use crate::table::blocks;
 use crate::table::keys::{id_of, replies};
 use crate::table::kv::{Direction, KeyRange, Result};
@@ -153,7 +154,11 @@ impl Collector<'_> {
 
         let mut standing =
             Standing::with(store, user, channel.clone(), (read.unwrap_or_default(), choice.unwrap_or_default()))?;
-        if standing.joined_at.is_none() && !conversations::may_see(store, channel, user)? {
+        let is_hidden = match standing.joined_at {
+            Some(_) => restrictions::is_deleted(store, channel)?,
+            None => !conversations::may_see(store, channel, user)?,
+        };
+        if is_hidden {
             return Ok(());
         }
 

@@ -9,6 +9,7 @@ use super::follows;
 use super::keys::between;
 use super::marks;
 use crate::request::read::{Cost, Read, Reader};
+use crate::request::restrictions;
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::kv::{Direction, Result};
@@ -77,7 +78,9 @@ impl Read for ReadUnreadThreads {
 
         let (mut found, mut work_left) = (UnreadThreads::default(), ALL_REPLIES_MAX);
         for (one, choice) in joined.iter().zip(candidates::choices(store, user, &joined)?) {
-            if choice.is_some_and(|choice| choice.level == Level::Mute) {
+            if choice.is_some_and(|choice| choice.level == Level::Mute)
+                || restrictions::is_deleted(store, &one.channel)?
+            {
                 continue;
             }
 

@@ -50,7 +50,7 @@ impl Operation for DeleteFirstAccount {
             || account.was_used()
             || !attributes::of(store, &user)?.is_empty()
             || store.has(&keys::listing(&user))?
-            || conversations_of(store, &user)?.iter().any(ChannelName::is_private);
+            || conversations_of(store, &user)?.iter().any(ChannelName::is_generated);
         require(!must_stay, Refusal::UserExists(user))?;
         Ok(ChannelName::accounts())
     }

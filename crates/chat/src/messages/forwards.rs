@@ -2,6 +2,7 @@
 
 use crate::request::context::Context;
 use crate::request::read::Reader;
+use crate::request::restrictions;
 use crate::table::failure::{Failure, require};
 use crate::table::family::Family;
 use crate::table::keys::compose;
@@ -102,7 +103,7 @@ pub(super) fn copy(
     };
     Ok(Forward {
         id,
-        channel: Some(message.channel).filter(|channel| !channel.is_private()),
+        channel: (!restrictions::is_private(store, &message.channel)?).then_some(message.channel),
         user: message.user,
         posted_at: notes::posted_at(id, &notes),
         text,

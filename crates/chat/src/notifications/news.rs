@@ -93,7 +93,7 @@ fn title(store: &Overlay<'_>, channel: &ChannelName, reader: &UserName) -> Resul
     }
     let title = conversations::details(store, channel)?.title;
     let name = conversations::attributes(store, channel)?.name.unwrap_or_else(|| channel.clone());
-    if channel.is_private()
+    if channel.is_generated()
         && let Some(title) = title
     {
         return Ok(format!("#{}", title.as_str()));

@@ -18,7 +18,7 @@ use crate::ops::{
 };
 use crate::provisioning::withheld;
 use crate::request::context::Context;
-use crate::request::reach;
+use crate::request::{reach, restrictions};
 use crate::sign_in::factor::FactorChange;
 use crate::suspensions::pauses;
 use crate::table::failure::Failure;
@@ -232,8 +232,8 @@ fn follow_removals(context: &mut Context<'_, '_, '_>) -> Result<()> {
         } else if let Some(AccountChange::People { user, act: PeopleAct::Suspended }) = change {
             suspended.push(user.clone());
         } else if let Change::MemberRemoved { channel, .. } = &event.change
-            && channel.is_private()
             && context.has(Feature::ReviewsOfMembers)
+            && restrictions::is_private(context.store, channel)?
         {
             left_channels.insert(channel.clone());
         }

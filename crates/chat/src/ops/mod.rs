@@ -50,6 +50,7 @@ pub use crate::later::ops::*;
 pub use crate::leavers::DisableUser;
 pub use crate::leavers::first_account::DeleteFirstAccount;
 pub use crate::leavers::stolen::ResetStolen;
+pub use crate::lifecycle::{DeleteChannel, EraseChannel, MakePrivate, RestoreChannel};
 pub use crate::mail::addresses::ChangeEmail;
 pub use crate::mail::links::{FinishLinkMail, MailInvitation, RequestReset};
 pub use crate::messages::ops::*;
@@ -397,6 +398,10 @@ operations! {
     AwaitConfirmation since 14,
     ConfirmPerson since 14,
     RecordProviderVerdict since 14,
+    MakePrivate since 14,
+    DeleteChannel since 14,
+    RestoreChannel since 14,
+    EraseChannel since 14,
 }
 
 impl Action {

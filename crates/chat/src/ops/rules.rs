@@ -16,6 +16,7 @@ use crate::ops::{
 };
 use crate::request::operation::Operation;
 use crate::request::reach::{self, Reader};
+use crate::request::restrictions;
 use crate::suspensions::pauses;
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
@@ -162,7 +163,8 @@ pub(super) fn keep_on_call_channel_open(changed: &ChangeChannel, store: &Overlay
 /// Taking somebody else's access is never refused.
 fn keep_somebody_to_ring(removal: &RemoveMember, store: &Overlay<'_>, user: &UserName) -> Checked {
     let RemoveMember { channel, member } = removal;
-    let is_last = member == user && channel.is_private() && on_call::is_last_to_ring(store, channel, user)?;
+    let is_last =
+        member == user && restrictions::is_private(store, channel)? && on_call::is_last_to_ring(store, channel, user)?;
     let reason =
         "the alerts of this channel can ring only you; add another person to the channel and to its on-call team first";
     require(!is_last, OnCallRefusal::invalid(reason).into())

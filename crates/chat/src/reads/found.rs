@@ -41,6 +41,7 @@ use crate::later::Scheduled;
 use crate::later::reads::ScheduledPage;
 use crate::leavers::loose_tokens::LooseTokens;
 use crate::leavers::reads::Leaving;
+use crate::lifecycle::reads::DeletedChannel;
 use crate::mail::invitees::Invitee;
 use crate::mail::links::LinkMail;
 use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
@@ -57,6 +58,7 @@ use crate::provisioning::reads::ListingPage;
 use crate::provisioning::withheld::WithheldAccess;
 use crate::push::{Device, OwnedDevice, PushKey};
 use crate::request::read::{Annotated, Reader, Selection};
+use crate::request::restrictions::Restrictions;
 use crate::restoring::record::{AccessDigest, AccessPage};
 use crate::search::ranked::{Hits, Ranked, Resume};
 use crate::sidebar::Sidebar;
@@ -201,7 +203,7 @@ found! {
     Manifests(Vec<Manifest>) as plain,
     SessionStart(Timestamp) as plain,
     Groups(Vec<FoundGroup>) as plain,
-    Visibility(Box<Visibility>) as plain,
+    Visibility(Box<Visibility>),
     KnownPeople(Option<BTreeSet<UserName>>) as plain,
     Timers(Vec<Timer>) as plain,
     Leaving(Box<Leaving>) as plain,
@@ -260,6 +262,32 @@ found! {
     TooLarge(),
     ListingPage(ListingPage) as plain,
     UnreadThreads(UnreadThreads) as plain,
+    Restrictions(Option<Restrictions>) as plain,
+    DeletedChannels(Vec<DeletedChannel>) as plain,
+    /// With the time of the last change of a restriction.
+    VisibilityWithRestrictions(Box<Visibility>, Timestamp),
+}
+
+impl From<Box<Visibility>> for Found {
+    fn from(mut visibility: Box<Visibility>) -> Self {
+        match visibility.restrictions_changed_at.take() {
+            Some(changed_at) => Self::VisibilityWithRestrictions(visibility, changed_at),
+            None => Self::Visibility(visibility),
+        }
+    }
+}
+
+impl WireAnswer for Box<Visibility> {
+    fn decode(found: Found) -> Option<Self> {
+        match found {
+            Found::Visibility(visibility) => Some(visibility),
+            Found::VisibilityWithRestrictions(mut visibility, changed_at) => {
+                visibility.restrictions_changed_at = Some(changed_at);
+                Some(visibility)
+            }
+            _ => None,
+        }
+    }
 }
 
 impl Found {

@@ -47,6 +47,7 @@ pub use crate::jobs::{ReadJobs, ReadWaiting};
 pub use crate::later::reads::*;
 pub use crate::leavers::loose_tokens::{LooseTokens, ReadLooseTokens};
 pub use crate::leavers::reads::*;
+pub use crate::lifecycle::reads::{DeletedChannel, ReadDeletedChannels, ReadRestrictions};
 pub use crate::mail::addresses::{ReadAddressOwner, ReadAddresses};
 pub use crate::mail::invitees::ReadInvitee;
 pub use crate::mail::links::{ReadLanguage, ReadLinkMails};
@@ -356,6 +357,8 @@ reads! {
     ListingPage(ReadListingPage) since 14 unsimulated,
     ListingsWithAddress(ReadListingsWithAddress) since 14 unsimulated,
     UnreadThreads(ReadUnreadThreads) since 14 unsimulated,
+    Restrictions(ReadRestrictions) since 14 unsimulated,
+    DeletedChannels(ReadDeletedChannels) since 14 unsimulated,
 }
 
 impl Query {

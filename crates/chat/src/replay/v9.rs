@@ -19,7 +19,7 @@ impl Action {
             require(change.needs_operator() || accounts::may_manage(store, user)?, Refusal::AdminNeeded)?;
         }
         if let Self::AddMember(add) = self {
-            require(add.channel.is_private() || add.member == *user, Refusal::UserNotFound(add.member.clone()))?;
+            require(add.channel.is_generated() || add.member == *user, Refusal::UserNotFound(add.member.clone()))?;
         }
         Ok(())
     }

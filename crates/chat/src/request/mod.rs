@@ -5,4 +5,5 @@ pub mod operation;
 pub mod policy;
 pub mod reach;
 pub mod read;
+pub mod restrictions;
 pub mod right;

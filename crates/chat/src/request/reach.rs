@@ -3,8 +3,9 @@
 //! A member of a conversation sees it. An account with [`Reach::Team`] also sees all public channels. A guest knows only
 //! the members of the guest's conversations, and every other account knows all people. An assistant sees what its person
 //! sees, within the conversations that the person has chosen. A thing that a caller may not see gets
-//! the same refusal as something that does not exist.
+//! the same refusal as something that does not exist. Nobody sees a deleted channel.
 
+use crate::request::restrictions;
 use crate::table::blocks::{self, BlockRef};
 use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
@@ -38,12 +39,12 @@ pub enum Granted {
 }
 
 impl Granted {
-    pub(crate) fn covers(&self, key: &ChannelName) -> bool {
-        match self {
+    pub(crate) fn covers(&self, store: &Overlay<'_>, key: &ChannelName) -> Result<bool> {
+        Ok(match self {
             Self::All => true,
             Self::Only(keys) => keys.contains(key),
-            Self::Public => !key.is_private() && *key != *ACCOUNTS,
-        }
+            Self::Public => *key != *ACCOUNTS && !restrictions::is_private(store, key)?,
+        })
     }
 
     /// The conversations that the person has chosen one by one. An empty list says nothing about the access.
@@ -86,10 +87,10 @@ impl<'a> Reader<'a> {
     }
 
     /// For a read of the user's own lists, which hold only what the user may see.
-    pub(crate) fn is_granted(self, channel: &ChannelName) -> bool {
+    pub(crate) fn is_granted(self, store: &Overlay<'_>, channel: &ChannelName) -> Result<bool> {
         match self {
-            Self::Assistant(_, granted) => granted.covers(channel),
-            Self::User(_) | Self::Unrestricted => true,
+            Self::Assistant(_, granted) => granted.covers(store, channel),
+            Self::User(_) | Self::Unrestricted => Ok(true),
         }
     }
 
@@ -99,15 +100,20 @@ impl<'a> Reader<'a> {
 
     /// Does not check that the conversation exists. Files without a conversation belong to `ACCOUNTS`.
     pub(crate) fn may_see(self, store: &Overlay<'_>, channel: &ChannelName) -> Result<bool> {
-        match self {
-            Self::User(None) => Ok(!channel.is_private()),
-            Self::User(Some(user)) => {
-                let is_open = !channel.is_private() && (of(store, user)? == Reach::Team || *channel == *ACCOUNTS);
-                Ok(is_open || store.has(&keys::member(channel, user))?)
-            }
-            Self::Assistant(user, _) => Ok(self.is_granted(channel) && Self::user(user).may_see(store, channel)?),
-            Self::Unrestricted => Ok(true),
+        let user = match self {
+            Self::Unrestricted => return Ok(true),
+            Self::User(user) => user,
+            Self::Assistant(user, _) => Some(user),
+        };
+        let restriction = restrictions::of(store, channel)?;
+        if restriction.deletion.is_some() || !self.is_granted(store, channel)? {
+            return Ok(false);
         }
+
+        let is_public = !channel.is_generated() && !restriction.is_private;
+        let Some(user) = user else { return Ok(is_public) };
+        let is_open = is_public && (of(store, user)? == Reach::Team || *channel == *ACCOUNTS);
+        Ok(is_open || store.has(&keys::member(channel, user))?)
     }
 
     /// The block of a message, if the message exists and the reader may see it.
@@ -124,11 +130,10 @@ impl<'a> Reader<'a> {
             Self::User(_) | Self::Unrestricted => Ok(None),
             Self::Assistant(user, Granted::All | Granted::Public) => {
                 let own = Self::user(user).limited_to(store)?;
-                Ok(own.map(|own| own.into_iter().filter(|channel| self.is_granted(channel)).collect()))
+                own.map(|own| scan::filtered(own, |channel| self.is_granted(store, channel))).transpose()
             }
             Self::Assistant(_, Granted::Only(granted)) => {
-                let seen = |channel: &ChannelName| Ok(self.may_see(store, channel)?.then(|| channel.clone()));
-                granted.iter().filter_map(|channel| seen(channel).transpose()).collect::<Result<_>>().map(Some)
+                scan::filtered(granted.clone(), |channel| self.may_see(store, channel)).map(Some)
             }
         }
     }
@@ -137,7 +142,7 @@ impl<'a> Reader<'a> {
     pub(crate) fn known_people(self, store: &Overlay<'_>) -> Result<Option<BTreeSet<UserName>>> {
         let Some(guest) = self.as_guest(store)? else { return Ok(None) };
         let mut people = BTreeSet::from([guest.clone()]);
-        for channel in conversations(store, guest)? {
+        for channel in undeleted_conversations(store, guest)? {
             people.extend(scan::all(store.kv(), &keys::members(&channel, None), |key, _| keys::member_of(key))?);
         }
         Ok(Some(people))
@@ -146,7 +151,7 @@ impl<'a> Reader<'a> {
     /// Does not check that the account exists. Unlike `known_people`, it also sees the changes of the current entry.
     pub(crate) fn knows(self, store: &Overlay<'_>, other: &UserName) -> Result<bool> {
         let Some(guest) = self.as_guest(store)?.filter(|guest| *guest != other) else { return Ok(true) };
-        for channel in conversations(store, guest)? {
+        for channel in undeleted_conversations(store, guest)? {
             if store.has(&keys::member(&channel, other))? {
                 return Ok(true);
             }
@@ -160,7 +165,11 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// The conversations in a user's list, by key.
+pub(crate) fn undeleted_conversations(store: &Overlay<'_>, user: &UserName) -> Result<Vec<ChannelName>> {
+    scan::filtered(conversations(store, user)?, |channel| Ok(!restrictions::is_deleted(store, channel)?))
+}
+
+/// The conversations in a user's list, by key. A deleted channel stays in it until it is erased.
 pub(crate) fn conversations(store: &Overlay<'_>, user: &UserName) -> Result<Vec<ChannelName>> {
     memo::recall(store.memo(), (Fact::Joined, user), || {
         store.pairs(&keys::all_joined(user))?.keys().map(|key| keys::name_of(key, 2, ChannelName::new)).collect()

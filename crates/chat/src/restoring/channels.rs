@@ -3,14 +3,16 @@
 use crate::accounts::{Token, attributes};
 use crate::channels::conversations::{self, Details};
 use crate::channels::{self, memberships};
-use crate::on_call;
+use crate::request::restrictions;
 use crate::table::family::Family;
 use crate::table::keys;
 use crate::table::kv::{KeyRange, Result};
-use crate::table::overlay::{Overlay, encode};
+use crate::table::overlay::{Overlay, decode, encode};
 use crate::types::caller::TokenKind;
 use crate::types::model::Channel;
 use crate::types::names::ChannelName;
+use crate::types::time::Timestamp;
+use crate::{lifecycle, on_call};
 use std::collections::BTreeSet;
 
 /// The records that this file reads in the newer data. The keys of direct conversations, which begin with `D`, are left out.
@@ -32,15 +34,28 @@ pub(super) fn ranges() -> [(Family, KeyRange); 8] {
 }
 
 /// Returns the names of the channels whose members have changed. A channel that the newer data lack stays as it is.
-pub(super) fn take_members(store: &mut Overlay<'_>, newer: &Overlay<'_>) -> Result<BTreeSet<String>> {
+pub(super) fn take_members(store: &mut Overlay<'_>, newer: &Overlay<'_>, now: Timestamp) -> Result<BTreeSet<String>> {
     let targets = targets_of_programs(newer)?;
     let mut changed = BTreeSet::new();
     for channel in all_channels(newer)? {
         let name = &channel.name;
         let details = conversations::details(newer, name)?;
-        match channels::find(store, name)? {
-            Some(old) if old.created_at == channel.created_at => keep_longer_retention(store, name, &details)?,
-            None if targets.contains(name) || has_bot(newer, name)? => create_empty(store, &channel, &details)?,
+        let is_in_use = channels::find(newer, name)?.is_some();
+        match channels::find_including_deleted(store, name)? {
+            Some(old) if old.created_at == channel.created_at => {
+                keep_longer_retention(store, name, &details)?;
+                // Otherwise the backup's deletion would erase a channel that an admin has restored since.
+                if is_in_use && restrictions::of(store, name)?.is_restorable() {
+                    lifecycle::undelete(store, name, now)?;
+                }
+            }
+            None if is_in_use && (targets.contains(name) || has_bot(newer, name)?) => {
+                create_empty(store, &channel, &details)?;
+                let restriction = restrictions::of(newer, name)?;
+                if restriction != restrictions::of(store, name)? {
+                    restrictions::put(store, name, &restriction, now);
+                }
+            }
             Some(_) | None => continue,
         }
 
@@ -52,11 +67,12 @@ pub(super) fn take_members(store: &mut Overlay<'_>, newer: &Overlay<'_>) -> Resu
     Ok(changed)
 }
 
+/// With the deleted ones, whose members may have changed before their deletion.
 fn all_channels(store: &Overlay<'_>) -> Result<Vec<Channel>> {
     let mut all = Vec::new();
     for range in [keys::channels(None), keys::titled_channels(None)] {
-        for key in store.pairs(&range)?.keys() {
-            all.extend(channels::find(store, &keys::name_of(key, 0, ChannelName::new)?)?);
+        for (key, record) in store.pairs(&range)? {
+            all.push(channels::named(keys::name_of(&key, 0, ChannelName::new)?, decode(&key, &record)?));
         }
     }
     Ok(all)

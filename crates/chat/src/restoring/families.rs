@@ -1,6 +1,7 @@
 //! Replaces the families of access with their newer records.
 
 use crate::accounts::attributes::AccountAttributes;
+use crate::request::restrictions::Restriction;
 use crate::table::family::{Family, MixedFamily, Restored};
 use crate::table::keys;
 use crate::table::kv::Result;
@@ -64,6 +65,7 @@ pub(super) fn restored_value(
         Restored::Content => old,
         Restored::Access(_) | Restored::OfChannel => new,
         Restored::Mixed(MixedFamily::Attributes) => return restored_attributes(key, old, new),
+        Restored::Mixed(MixedFamily::Restrictions) => return restored_restriction(key, old, new),
         Restored::Mixed(MixedFamily::Vault) if is_secret_or_setting(key)? => new.or(old),
         Restored::Mixed(MixedFamily::Timers) if ends_access(key, new.or(old))? => new,
         Restored::Mixed(MixedFamily::Vault | MixedFamily::Timers) => old,
@@ -84,6 +86,14 @@ fn restored_attributes(key: &[u8], old: Option<&[u8]>, new: Option<&[u8]>) -> Re
         }
     }
     Ok((!restored.is_empty()).then(|| encode(&restored)))
+}
+
+/// The backup brings a deleted channel back, but a private channel never turns public.
+fn restored_restriction(key: &[u8], old: Option<&[u8]>, new: Option<&[u8]>) -> Result<Option<Vec<u8>>> {
+    let read = |value: Option<&[u8]>| value.map_or_else(|| Ok(Restriction::default()), |value| decode(key, value));
+    let mut restored = read(old)?;
+    restored.is_private |= read(new)?.is_private;
+    Ok((restored != Restriction::default()).then(|| encode(&restored)))
 }
 
 fn is_secret_or_setting(key: &[u8]) -> Result<bool> {

@@ -71,7 +71,7 @@ impl RestoredStore<'_> {
             differences.subjects = families::take_access(context.store, &newest.store())?;
             migrate_access(context.store, newest.version, self.version)?;
             for record in earlier.iter().chain([newest]) {
-                differences.channels.extend(channels::take_members(context.store, &record.store())?);
+                differences.channels.extend(channels::take_members(context.store, &record.store(), self.now)?);
             }
             differences.accounts = accounts::settle(context, backup, &newest.store(), &diverged)?;
             Ok(())

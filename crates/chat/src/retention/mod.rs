@@ -22,7 +22,7 @@ use crate::types::feature::Feature;
 use crate::types::model::MessageKey;
 use crate::types::names::ChannelName;
 use crate::types::time::Timestamp;
-use crate::{alerts, imports};
+use crate::{alerts, imports, lifecycle};
 use removal::Removal;
 use std::collections::BTreeSet;
 
@@ -48,7 +48,7 @@ impl Age {
     }
 }
 
-/// Removes abandoned uploads, and the expired messages of a channel.
+/// Removes abandoned uploads, and the expired messages of a channel. It also goes on with the erasure of a deleted one.
 pub(crate) fn expire(
     context: &mut Context<'_, '_, '_>,
     channel: &ChannelName,
@@ -56,7 +56,11 @@ pub(crate) fn expire(
     age: Age,
 ) -> Result<Done, Failure> {
     uploads::remove_abandoned(context.store, now)?;
-    remove_old(context, channel, now, age)?;
+    if lifecycle::is_due_for_erasure(context.store, channel, now)? {
+        lifecycle::erase_some(context, channel)?;
+    } else {
+        remove_old(context, channel, now, age)?;
+    }
     Ok(context.done())
 }
 
@@ -93,9 +97,10 @@ fn kept_in(store: &Overlay<'_>, channel: &ChannelName) -> Result<BTreeSet<Timest
     Ok(kept)
 }
 
-/// The channels that have work for `remove_old`, and the channel of at most one abandoned upload.
+/// The channels that have work for `expire`, and the channel of at most one abandoned upload.
 pub(crate) fn expired(kv: &dyn ReadKv, now: Timestamp, age: Age) -> Result<Vec<ChannelName>> {
     let mut names = Vec::from_iter(uploads::abandoned_in(&Overlay::new(kv), now)?);
+    names.extend(lifecycle::due_for_erasure(&Overlay::new(kv), now)?);
     let read = |key: &[u8], value: &[u8]| {
         Ok((keys::name_of(key, 1, ChannelName::new)?, decode::<Details>(key, value)?.retention_us))
     };

@@ -10,6 +10,7 @@ use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::reach;
+use crate::request::restrictions;
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::keys;
@@ -38,7 +39,9 @@ fn timer(user: &UserName, due_at: Timestamp) -> Timer {
 /// The notices of the program's own bot do not count.
 pub(crate) fn has_private_conversation(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
     for channel in reach::conversations(store, user)? {
-        if channel.is_private() && !conversations::is_member(store, &channel, &UserName::own_bot())? {
+        if restrictions::is_private(store, &channel)?
+            && !conversations::is_member(store, &channel, &UserName::own_bot())?
+        {
             return Ok(true);
         }
     }

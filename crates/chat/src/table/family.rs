@@ -23,6 +23,8 @@ pub(crate) enum MixedFamily {
     Attributes,
     Vault,
     Timers,
+    /// Privacy is access, and a deletion is content.
+    Restrictions,
     /// The backup's record stays, and the newer one fills a gap.
     Progress,
 }
@@ -122,6 +124,8 @@ families! {
     RemovedChannel = b"l" => OfChannel,
     Member = b"rm\0" => OfChannel,
     ImportedMember = b"Ib\0" => OfChannel,
+    Restriction = b"Grestriction\0" => Mixed(MixedFamily::Restrictions),
+    RestrictionsChangedAt = b"Grestricted-at\0" => Mixed(MixedFamily::Progress),
     Joined = b"rj\0" => Content,
     MembershipCounts = b"Z" => Content,
     ChannelAttributes = b"C" => Content,

@@ -2,9 +2,9 @@
 
 /// The first letters of accounts, tokens, channels, and the mark of a closed cluster.
 const KINDS: &[u8] = b"CDcdlpyz";
-/// A user's reach, a channel's last mention of a group, its further names, and its members.
+/// A user's reach, a channel's last mention of a group, its further names, its restriction, and its members.
 /// Other keys of the letter `G` have large values.
-const PREFIXES: [&[u8]; 4] = [b"Greach\0", b"Gmention\0", b"Gn\0", b"rm\0"];
+const PREFIXES: [&[u8]; 5] = [b"Greach\0", b"Grestrict", b"Gmention\0", b"Gn\0", b"rm\0"];
 /// A read position that may pass a mention of a group lists the groups of its user.
 const GROUPS: &[u8] = b"Ggroup\0u\0";
 

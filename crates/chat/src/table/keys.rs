@@ -19,7 +19,7 @@
 //! | `h` channel, id | nothing: the channel has or had messages in the segment that begins with this id |
 //! | `i` id | the segment and blocks of the messages of one log entry, under the newest id |
 //! | `j` number | an entry of the audit trail; the number of the newest one is under `j` alone |
-//! | `l` channel | nothing: the channel was removed, by an undo or before cluster version 10 |
+//! | `l` channel | nothing: the channel is deleted, or was removed by an undo or before cluster version 10 |
 //! | `m` segment, channel, id | a block of messages, without stars, under the oldest id |
 //! | `o` channel, id | notes about the message: `types/notes.rs` |
 //! | `p` user | the user's account |
@@ -88,6 +88,8 @@
 //! | `G` `e` | the timestamp of the last request to erase deleted data |
 //! | `G` `m` | nothing: mails have no texts of messages |
 //! | `G` `reach`, user | the user's `Reach`, unless it is the whole team (`request/reach.rs`) |
+//! | `G` `restriction`, channel | the channel was made private, or deleted (`request/restrictions.rs`) |
+//! | `G` `restricted-at` | the time of the last change of these records |
 //! | `G` `k`, user, id | the user who has made this token of another account |
 //! | `G` `group` | groups and their members: `groups/mod.rs` |
 //! | `G` `mention`, channel | no later message mentions a group; all direct conversations share the empty name |
@@ -183,11 +185,11 @@ pub fn number_of(key: &[u8]) -> Result<u64> {
 }
 
 pub(crate) fn channel(name: &ChannelName) -> Vec<u8> {
-    compose(if name.is_private() { Family::PrivateChannel } else { Family::PublicChannel }, &[name.as_str()], None)
+    compose(if name.is_generated() { Family::PrivateChannel } else { Family::PublicChannel }, &[name.as_str()], None)
 }
 
 pub(crate) fn details(name: &ChannelName) -> Vec<u8> {
-    compose(if name.is_private() { Family::PrivateDetails } else { Family::PublicDetails }, &[name.as_str()], None)
+    compose(if name.is_generated() { Family::PrivateDetails } else { Family::PublicDetails }, &[name.as_str()], None)
 }
 
 pub(crate) fn bookmarks(name: &ChannelName) -> Vec<u8> {
@@ -195,7 +197,7 @@ pub(crate) fn bookmarks(name: &ChannelName) -> Vec<u8> {
 }
 
 pub(crate) fn channel_attributes(name: &ChannelName) -> Vec<u8> {
-    compose(Family::ChannelAttributes, &[if name.is_private() { "-" } else { "+" }, name.as_str()], None)
+    compose(Family::ChannelAttributes, &[if name.is_generated() { "-" } else { "+" }, name.as_str()], None)
 }
 
 /// Covers both public and private conversations.
@@ -262,9 +264,11 @@ pub(crate) fn private_channels_with(prefix: &str) -> KeyRange {
     under(&[b"d", prefix.as_bytes()].concat(), None)
 }
 
-/// The private channels after this one, by name. Direct conversations are not included.
+/// The channels that began as private ones, after this name of any kind.
 pub(crate) fn titled_channels(after: Option<&ChannelName>) -> KeyRange {
-    under(b"dG", after.map(channel))
+    let KeyRange { from, to } = under(b"dG", None);
+    let after = after.map(|name| KeyRange::after(&compose(Family::PrivateChannel, &[name.as_str()], None)).from);
+    KeyRange { from: from.max(after.unwrap_or_default()).min(to.clone().unwrap_or_default()), to }
 }
 
 pub(crate) fn removed(name: &ChannelName) -> Vec<u8> {

@@ -31,6 +31,7 @@ pub(crate) enum Fact {
     ReadAhead,
     /// The conversation as an event shows it.
     Subject,
+    Restriction,
     NewestShown,
     LastPostTime,
     /// The newest message for all members. Not for a direct conversation.
@@ -72,7 +73,7 @@ pub(crate) enum Fact {
 impl Fact {
     fn part(self) -> Part {
         match self {
-            Self::Head | Self::Subject => Part::Head,
+            Self::Head | Self::Subject | Self::Restriction => Part::Head,
             Self::NewestShown | Self::LastPostTime => Part::Activity,
             Self::NewestCall => Part::Calls,
             Self::PageHash => Part::Pages,

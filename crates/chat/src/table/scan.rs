@@ -188,6 +188,11 @@ pub(crate) fn each_range<T>(
     Ok(found)
 }
 
+/// The items that pass a test which reads the store.
+pub(crate) fn filtered<T>(items: Vec<T>, passes: impl Fn(&T) -> Result<bool>) -> Result<Vec<T>> {
+    items.into_iter().filter_map(|item| passes(&item).map(|passes| passes.then_some(item)).transpose()).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

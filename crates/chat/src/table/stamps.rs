@@ -25,7 +25,7 @@ pub(crate) const TITLES: &str = "titles";
 pub(crate) enum Part {
     /// All data of a conversation that a user's list or inbox depends on.
     Activity,
-    /// A conversation's record, details, attributes and segments, and the members of a direct one.
+    /// A conversation's record, details, attributes, restriction and segments, and the members of a direct one.
     Head,
     /// All that the pages of a conversation show: its messages with their notes, stars and reactions.
     Pages,

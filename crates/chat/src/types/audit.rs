@@ -105,6 +105,30 @@ pub enum AccountChange {
         act: OnCallAct,
         name: Option<Label>,
     },
+    Channel {
+        channel: ChannelName,
+        act: ChannelAct,
+    },
+}
+
+/// Stored on disk: add new variants at the end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ChannelAct {
+    MadePrivate,
+    Deleted,
+    Restored,
+    Erased,
+}
+
+impl ChannelAct {
+    fn name(self) -> &'static str {
+        match self {
+            Self::MadePrivate => "channel_made_private",
+            Self::Deleted => "channel_deleted",
+            Self::Restored => "channel_restored",
+            Self::Erased => "channel_erased",
+        }
+    }
 }
 
 /// An act outside of the log, which a command or a gateway reports. Stored on disk: add new variants at the end.
@@ -172,6 +196,7 @@ impl AccountChange {
             Self::SignIn { act, .. } => act.name(),
             Self::People { act, .. } => act.name(),
             Self::OnCall { act, .. } => act.name(),
+            Self::Channel { act, .. } => act.name(),
             Self::PasswordSet { .. } => "password_set",
             Self::TokenCreated { kind: TokenKind::Browser, .. } => "signed_in",
             Self::TokenCreated { .. } => "token_created",
@@ -215,6 +240,7 @@ impl AccountChange {
             Self::Closed
             | Self::JoinLinkSet { .. }
             | Self::RetentionSet { .. }
+            | Self::Channel { .. }
             | Self::Reported(
                 Act::Erase | Act::SettingChange { .. } | Act::Removal { .. } | Act::RiskAcceptance { .. },
             )

@@ -179,6 +179,13 @@ pub enum Change {
         channel: ChannelName,
         id: Timestamp,
     },
+    /// The channel was made private. Sent only to those who lose it.
+    ChannelHidden {
+        channel: ChannelName,
+    },
+    ChannelDeleted {
+        channel: ChannelName,
+    },
 }
 
 /// Stored on disk: add new variants at the end.
@@ -235,6 +242,11 @@ impl Change {
         matches!(self, Self::ChannelCreated { .. } | Self::MessagePosted { is_first: true, .. })
     }
 
+    /// Whether people lose a channel with its messages. That also concerns those who have not joined it.
+    pub fn takes_channel_away(&self) -> bool {
+        matches!(self, Self::ChannelHidden { .. } | Self::ChannelDeleted { .. })
+    }
+
     /// A stable name for programs.
     pub fn name(&self) -> &'static str {
         match self {
@@ -248,7 +260,7 @@ impl Change {
             Self::MessageReacted { on: true, .. } => "reaction_added",
             Self::MessageReacted { on: false, .. } => "reaction_removed",
             Self::ChannelCreated { .. } => "channel_created",
-            Self::ChannelRemoved { .. } => "channel_removed",
+            Self::ChannelRemoved { .. } | Self::ChannelHidden { .. } | Self::ChannelDeleted { .. } => "channel_removed",
             Self::Account(change) => change.name(),
             Self::ConversationOpened { .. } => "conversation_opened",
             Self::MemberAdded { .. } => "member_added",
@@ -294,6 +306,8 @@ impl Change {
             | Self::MessageFinished { channel, .. }
             | Self::ChannelCreated { channel }
             | Self::ChannelRemoved { channel }
+            | Self::ChannelHidden { channel }
+            | Self::ChannelDeleted { channel }
             | Self::ConversationOpened { channel, .. }
             | Self::MemberAdded { channel, .. }
             | Self::MemberRemoved { channel, .. }

@@ -249,8 +249,10 @@ impl ChannelName {
         Self(ACCOUNTS.into())
     }
 
-    /// True for private channels and direct conversations.
-    pub fn is_private(&self) -> bool {
+    /// Whether this is the key of a direct conversation, or of a channel that began as a private one.
+    ///
+    /// A channel with a chosen name can become private later, so this does not say who may read a conversation.
+    pub fn is_generated(&self) -> bool {
         self.0.starts_with(['G', 'D'])
     }
 

@@ -178,6 +178,30 @@ pub enum Refusal {
          `lockstep channels --create {0}`"
     )]
     NotCreated(ChannelName),
+    #[error(
+        "the name {0} belongs to a deleted channel; an admin can restore that channel, and `lockstep erase` frees its name"
+    )]
+    NameOfDeletedChannel(ChannelName),
+    #[error("{0}")]
+    ChannelInUse(ChannelUse),
+}
+
+/// The reason for which a channel cannot be made private or deleted. Sent between processes: add new variants at the end.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error, Serialize, Deserialize)]
+pub enum ChannelUse {
+    #[error("an on-call team gets its alerts in this channel; move that team to another channel first")]
+    OnCall,
+    #[error("this is a default channel of the team; an admin must take it off that list first")]
+    TeamDefault,
+    #[error("this is a default channel of the group @{0}; an admin must take it off that list first")]
+    GroupDefault(UserName),
+    #[error(
+        "@{0} has a webhook for this channel, and only members post to a private one; add @{0} to the channel, or \
+         revoke the webhook"
+    )]
+    WebhookOfOutsider(UserName),
+    #[error("a direct conversation cannot be deleted; close it instead")]
+    Direct,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -207,6 +231,8 @@ pub enum Kept {
     Bookmarks,
     #[error("a poll has at most 10,000 voters; ask its author for a second poll")]
     Voters,
+    #[error("a member makes at most 1,000 channels private; ask an admin to do it")]
+    MadePrivate,
 }
 
 impl From<PeopleRefusal> for Refusal {
@@ -283,7 +309,8 @@ impl Refusal {
             Self::NothingToChange(_) => Code::NothingToChange,
             Self::TooManyConversations(_) => Code::TooManyConversations,
             Self::HandleReserved(_) => Code::HandleReserved,
-            Self::NameTaken(_) => Code::NameTaken,
+            Self::NameTaken(_) | Self::NameOfDeletedChannel(_) => Code::NameTaken,
+            Self::ChannelInUse(_) => Code::ChannelInUse,
             Self::NotDirect(_) => Code::NotDirect,
             Self::PictureNotFound(_) => Code::PictureNotFound,
             Self::LeaseLost => Code::Aborted,

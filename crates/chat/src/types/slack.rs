@@ -7,7 +7,7 @@ use lockstep_text::ids::{id, name};
 pub const TEAM: &str = "TLOCKSTEP";
 
 pub fn channel_id(channel: &ChannelName) -> String {
-    if channel.is_private() { channel.as_str().to_owned() } else { id('C', channel.as_str()) }
+    if channel.is_generated() { channel.as_str().to_owned() } else { id('C', channel.as_str()) }
 }
 
 pub fn channel_of(id: &str) -> Option<ChannelName> {

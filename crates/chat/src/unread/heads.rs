@@ -47,7 +47,7 @@ impl Head {
             Ok(Some(Self {
                 channel,
                 details: conversations::details(store, name)?,
-                attributes: conversations::attributes(store, name)?,
+                attributes: conversations::shown_attributes(store, name)?,
                 members: if name.is_direct() {
                     conversations::members(kv, name, PAGE_MAX, None)?.0
                 } else {

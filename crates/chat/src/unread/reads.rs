@@ -7,11 +7,12 @@ use crate::channels::reads::ListedConversation;
 use crate::inbox::candidates::{self, Candidate};
 use crate::inbox::mentions;
 use crate::request::read::{Cost, Read, Reader};
+use crate::request::restrictions;
 use crate::request::right::Right;
 use crate::table::failure::Failure;
-use crate::table::keys;
 use crate::table::kv::{KeyRange, Result};
 use crate::table::overlay::Overlay;
+use crate::table::{keys, scan};
 use crate::types::names::{ChannelName, UserName};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -35,8 +36,7 @@ impl Read for ReadJoined {
     }
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Vec<ListedConversation>, Failure> {
-        let mut names = candidates::joined(store, &self.user)?;
-        names.retain(|name| reader.is_granted(name));
+        let names = scan::filtered(candidates::joined(store, &self.user)?, |name| reader.is_granted(store, name))?;
         Ok(describe(store, &self.user, names)?)
     }
 }
@@ -52,7 +52,7 @@ fn describe(store: &Overlay<'_>, user: &UserName, names: Vec<ChannelName>) -> Re
     all.iter().filter_map(|candidate| describe_one(store, user, candidate).transpose()).collect()
 }
 
-/// `None` for a channel that was removed before cluster version 10, and is still in the user's list.
+/// `None` for a channel that is deleted, or was removed before cluster version 10. Both stay in the user's list.
 pub(crate) fn describe_one(
     store: &Overlay<'_>,
     user: &UserName,
@@ -93,7 +93,7 @@ impl Read for ReadMemberships {
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<ChannelName>, Failure> {
-        Ok(candidates::joined(store, &self.user)?)
+        Ok(scan::filtered(candidates::joined(store, &self.user)?, |name| Ok(!restrictions::is_deleted(store, name)?))?)
     }
 }
 
@@ -129,7 +129,7 @@ impl Read for ReadJoinTimes {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum JoinedFilter {
     All,
-    /// Direct conversations and private channels.
+    /// Direct conversations, and the channels that began as private ones.
     Private,
     Direct,
     PrivateChannels,
@@ -141,9 +141,9 @@ impl JoinedFilter {
     fn admits(&self, name: &ChannelName, details: &Details) -> bool {
         match self {
             Self::All => true,
-            Self::Private => name.is_private(),
+            Self::Private => name.is_generated(),
             Self::Direct => name.is_direct(),
-            Self::PrivateChannels => name.is_private() && !name.is_direct(),
+            Self::PrivateChannels => name.is_generated() && !name.is_direct(),
             Self::Titled(title) => {
                 Self::PrivateChannels.admits(name, details)
                     && details.title.as_ref().is_some_and(|own| own.as_str().to_lowercase() == **title)
@@ -195,7 +195,7 @@ impl Read for ReadJoinedPage {
             let names = memberships::listed(store.kv(), &range, wanted)?;
             let mut kept = Vec::new();
             let last = names.get(wanted - 1).map(|last| keys::joined(&self.user, last));
-            for name in names.into_iter().filter(|name| reader.is_granted(name)) {
+            for name in scan::filtered(names, |name| reader.is_granted(store, name))? {
                 let is_decided = !matches!(self.filter, JoinedFilter::Titled(_));
                 kept.extend(
                     (is_decided || self.filter.admits(&name, &conversations::details(store, &name)?)).then_some(name),

@@ -54,9 +54,9 @@ async fn channels(context: &Context<'_>, name: &Label) -> Result<Vec<String>, Ap
     }
     let public = find(Some(name.clone()), None).await?.into_iter().map(|found| found.described);
     let public = public.map(|one| (one.channel.name, one.details.unwrap_or_default().title));
-    let joined =
-        context.read_own(ReadJoined { user: user.clone() }).await?.into_iter().map(|listed| listed.conversation);
-    let private = joined.filter(|one| one.channel.name.is_private()).map(|one| (one.channel.name, one.details.title));
+    let joined = context.read_own(ReadJoined { user: user.clone() }).await?.into_iter();
+    let private = joined.filter(|one| one.conversation.channel.name.is_private(&one.attributes));
+    let private = private.map(|one| (one.conversation.channel.name, one.conversation.details.title));
     Ok(public
         .chain(private)
         .filter(|(_, title)| is_shown_as(title.as_ref(), name))

@@ -23,7 +23,7 @@ impl ClientService {
         }
     }
 
-    /// For a read that only saves work. `None` if the cluster does not know it yet.
+    /// For a read that its caller can do without. `None` if the cluster does not know it yet.
     pub(crate) async fn fetch_if_known<R: TypedRead>(&self, read: R) -> Result<Option<Reading<R>>, ServiceError> {
         match self.fetch(read).await {
             Err(ServiceError::Operation(OperationError::UpgradeUnfinished)) => Ok(None),

@@ -10,9 +10,9 @@ use crate::upkeep::findings::record::OldProblems;
 use crate::upkeep::risks::RiskFacts;
 use crate::upkeep::rotation::Rotation;
 use lockstep_chat::{
-    Account, By, ChangePeople, Listing, PersonChange, ReadAccessDigest, ReadLacksAccounts, ReadListings, ReadNamesakes,
-    ReadPauses, ReadProviderUsers, ReadSuspensions, ReadUnreadThreads, ReadWithheld, SuspendedAccount,
-    SuspensionReason, Suspensions, Timestamp, UnblockUser, UserName,
+    Account, By, ChangePeople, Listing, PersonChange, ReadAccessDigest, ReadDeletedChannels, ReadLacksAccounts,
+    ReadListings, ReadNamesakes, ReadPauses, ReadProviderUsers, ReadSuspensions, ReadUnreadThreads, ReadWithheld,
+    SuspendedAccount, SuspensionReason, Suspensions, Timestamp, UnblockUser, UserName,
 };
 use lockstep_protocol::operation::OperationError;
 use std::collections::BTreeSet;
@@ -26,6 +26,8 @@ impl EmptyBefore for By<ReadAccessDigest> {}
 /// Version 13 does not ask the provider about its people.
 impl EmptyBefore for By<ReadProviderUsers> {}
 impl EmptyBefore for By<ReadPauses> {}
+/// Version 13 deletes no channels.
+impl EmptyBefore for By<ReadDeletedChannels> {}
 /// In version 13, only the inbox has unread replies.
 impl EmptyBefore for By<ReadUnreadThreads> {}
 

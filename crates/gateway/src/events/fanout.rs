@@ -213,9 +213,9 @@ fn topics_of(one: &FeedEvent) -> impl Iterator<Item = Topic<'_>> {
     let profile = person_to_name(one).map(Topic::Profile);
     let team = if profile.is_some() { Topic::AllProfiles } else { Topic::Team };
     let channel = if only_for.is_none() { Some(change.channel()) } else { None };
-    let all = channel.filter(|channel| !channel.is_private()).map(|_| Topic::AllPublic);
+    let all = channel.filter(|channel| !channel.is_generated()).map(|_| Topic::AllPublic);
     let channel = channel.map(|channel| if *channel == *ACCOUNTS { team } else { Topic::Channel(channel) });
-    let everybody = former_guest(change).map(|_| Topic::Team);
+    let everybody = (former_guest(change).is_some() || change.takes_channel_away()).then_some(Topic::Team);
     users.map(|user| Topic::User(user.as_str())).chain(channel).chain(all).chain(profile).chain(everybody)
 }
 

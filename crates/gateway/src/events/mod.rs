@@ -5,6 +5,7 @@
 //!   whole feed pauses for up to 100 ms. A large audience is woken in turns with other work.
 //! - The primary authorizes each client. After a change of its account, the client is authorized again before it gets
 //!   later events.
+//! - Events of a channel that was made private, or deleted, are filtered by today's rights (`service/restrictions.rs`).
 //! - A client is only a position in the buffer, so a slow client costs no memory. A client that falls behind the buffer
 //!   reads from a data node.
 //!
@@ -240,6 +241,10 @@ impl Shared {
         }
         let user = headers::user(caller.user.as_deref())?;
         let (visibility, as_of) = self.ask(caller.asks_as(&user, ReadVisibility), entry).await?;
+        // The feed may not have come this far yet, or may have had a gap.
+        if visibility.restrictions_changed_at != self.service.known_restrictions().changed_at {
+            self.service.read_restrictions(as_of).await?;
+        }
         Ok(Joined::new(user, *visibility, as_of, &self.people_lists))
     }
 
@@ -262,6 +267,22 @@ impl Shared {
         }
     }
 
+    /// Asks a data node for events, and brings the gateway's restrictions up to them. `None` if either fails.
+    async fn read_feed(&self, consumer: Consumer, after: Option<Position>, wait: Duration) -> Option<Feed> {
+        let feed = self.gateway.feed(consumer, after, wait).await?;
+        let known = self.service.known_restrictions();
+        let changed_at = match &feed {
+            Feed::Page(page) => {
+                page.events.iter().rfind(|one| known.are_changed_by(&one.event.change)).map(|one| one.id.index)
+            }
+            Feed::Reset | Feed::Behind | Feed::NoEvents => None,
+        };
+        if let Some(entry) = changed_at {
+            self.service.read_restrictions(entry).await.ok()?;
+        }
+        Some(feed)
+    }
+
     /// Reads events for one client. The task frees its place also if the client stops reading.
     fn fetch(self: Arc<Self>, consumer: Consumer, after: Position) -> impl Future<Output = Option<Feed>> {
         let (tell, fetched) = oneshot::channel();
@@ -269,7 +290,7 @@ impl Shared {
             let _turn = self.service.turns.of_fetch(&consumer).await;
             let _place = self.fetches.acquire().await;
             if !tell.is_closed() {
-                let _ = tell.send(self.gateway.feed(consumer, Some(after), Duration::ZERO).await); // The client may have gone.
+                let _ = tell.send(self.read_feed(consumer, Some(after), Duration::ZERO).await); // The client may have gone.
             }
         });
         async move { fetched.await.ok()? }
@@ -287,7 +308,7 @@ impl Shared {
         let mut pause = PAUSE_MIN;
         while self.is_wanted() {
             let wants = self.state().buffer.next_request();
-            let feed = self.gateway.feed(Consumer::Gateway, wants, FEED_WAIT).await;
+            let feed = self.read_feed(Consumer::Gateway, wants, FEED_WAIT).await;
             let heard = feed.map(|feed| self.hear(feed));
             self.news.send_replace(());
             match heard {

@@ -3,7 +3,7 @@
 use super::fanout::{Topic, former_guest, members_of, person_to_name};
 use super::known_people::{KnownPeople, PeopleLists};
 use super::{Frame, StreamItem};
-use lockstep_chat::{ChannelName, Reach, UserName, Visibility};
+use lockstep_chat::{ChannelName, Reach, Restrictions, UserName, Visibility};
 use lockstep_protocol::feed::{ACCOUNTS, Change, Consumer, FeedEvent, Memberships, Subject};
 use lockstep_protocol::ids::Index;
 use std::collections::{BTreeSet, HashSet};
@@ -27,6 +27,7 @@ pub(super) struct Joined {
     /// `None` for a caller without a proof.
     user: Option<UserName>,
     private: Memberships,
+    /// Also those that were made private.
     public: HashSet<ChannelName>,
     is_limited: bool,
     groups: Vec<UserName>,
@@ -38,12 +39,12 @@ pub(super) struct Joined {
 impl Joined {
     pub(super) fn new(
         user: UserName,
-        Visibility { reach, channels, groups, people }: Visibility,
+        Visibility { reach, channels, groups, people, .. }: Visibility,
         as_of: Index,
         lists: &PeopleLists,
     ) -> Self {
         let people = people.map(|people| lists.share(people));
-        let public = channels.iter().filter(|channel| !channel.is_private()).cloned().collect();
+        let public = channels.iter().filter(|channel| !channel.is_generated()).cloned().collect();
         let is_limited = reach != Reach::Team;
         let private = match is_limited {
             true => Memberships::limited(user.clone(), channels.into_iter(), as_of),
@@ -54,10 +55,6 @@ impl Joined {
 
     pub(super) fn as_of(&self) -> Index {
         self.as_of
-    }
-
-    pub(super) fn is_limited(&self) -> bool {
-        self.is_limited
     }
 }
 
@@ -107,8 +104,8 @@ impl Scope {
             || self.named_people.as_ref().is_none_or(|people| people.binary_search(user).is_ok())
     }
 
-    pub(super) fn may_see(&self, channel: &ChannelName) -> bool {
-        self.joined.private.has(channel)
+    pub(super) fn may_see(&self, channel: &ChannelName, restrictions: &Restrictions) -> bool {
+        self.joined.private.has(channel) && restrictions.allow_channel(channel, self.is_in_public(channel))
     }
 
     pub(super) fn knows(&self, user: &UserName) -> bool {
@@ -155,11 +152,12 @@ impl Scope {
     /// Whether the user's list must be read again after this event. A restored channel has no events for its members.
     pub(super) fn is_outdated_by(&self, one: &FeedEvent) -> bool {
         let is_restored = match &one.event.change {
-            Change::ConversationOpened { channel, .. } => self.may_see(channel),
+            Change::ConversationOpened { channel, .. } => self.joined.private.has(channel),
             change => change.creates_channel() && (self.is_joined() || self.joined.is_limited) && self.is_among(one),
         };
         let change = &one.event.change;
-        let is_lost = matches!(change, Change::ChannelRemoved { .. }) && self.may_see(change.channel());
+        let is_lost = matches!(change, Change::ChannelRemoved { .. } | Change::ChannelDeleted { .. })
+            && self.joined.private.has(change.channel());
         let changes_people = self.is_guest() && (is_lost || self.is_own(change));
         (is_restored || changes_people) && one.id.index > self.joined.as_of
     }
@@ -167,7 +165,7 @@ impl Scope {
     /// The person whom a guest may no longer know after this event.
     pub(super) fn leaver_of<'e>(&self, one: &'e FeedEvent) -> Option<&'e UserName> {
         let Change::MemberRemoved { channel, member } = &one.event.change else { return None };
-        (self.is_guest() && self.may_see(channel) && one.id.index > self.joined.as_of).then_some(member)
+        (self.is_guest() && self.joined.private.has(channel) && one.id.index > self.joined.as_of).then_some(member)
     }
 
     pub(super) fn forget(&mut self, user: &UserName) {
@@ -180,8 +178,8 @@ impl Scope {
         self.joined.user.as_ref().is_some_and(|user| members_of(change).contains(user))
     }
 
-    /// The event as a client with a limited reach may see it.
-    fn censor(&self, frame: &Frame, is_removed: bool) -> Option<Frame> {
+    /// The event without the people and the channels that the client may not know.
+    fn censor(&self, frame: &Frame, is_removed: bool, restrictions: &Restrictions) -> Option<Frame> {
         let one = frame.feed_event();
         match &one.event.change {
             Change::UserChanged { user } if !self.knows(user) => return None,
@@ -189,7 +187,7 @@ impl Scope {
             _ => {}
         }
         let hides_actor = one.event.message().is_none() && !self.knows(&one.event.user);
-        let hides_source = one.subject.forwarded_from().is_some_and(|source| !self.may_see(source));
+        let hides_source = one.subject.forwarded_from().is_some_and(|source| !self.may_see(source, restrictions));
         if !hides_actor && !hides_source && !is_removed {
             return Some(frame.clone());
         }
@@ -208,14 +206,14 @@ impl Scope {
     }
 
     /// The item for the client, if it gets one. Events must be passed in log order.
-    pub(super) fn pass(&mut self, frame: &Frame) -> Option<StreamItem> {
+    pub(super) fn pass(&mut self, frame: &Frame, restrictions: &Restrictions) -> Option<StreamItem> {
         let (one, change, channel) = (frame.feed_event(), frame.change(), frame.channel());
         let is_own = self.is_own(change);
         let is_removed = is_own && matches!(change, Change::MemberRemoved { .. });
         if is_own && one.id.index > self.joined.as_of {
             self.has_changed = true;
             self.joined.public.remove(channel);
-            self.joined.public.extend((!is_removed && !channel.is_private()).then(|| channel.clone()));
+            self.joined.public.extend((!is_removed && !channel.is_generated()).then(|| channel.clone()));
         }
         if self.named_people.is_some()
             && let Some(user) = former_guest(change)
@@ -226,7 +224,8 @@ impl Scope {
         // A client that was away must learn of its removal, although the list no longer has the conversation.
         let is_told = is_removed && (self.is_joined() || self.joined.is_limited);
         let may_see = self.joined.private.admits(one.id.index, change) || is_told;
-        if !may_see || change.account().is_some() {
+        let is_allowed = is_removed || restrictions.allow_event(&one.event, self.is_in_public(channel));
+        if !may_see || !is_allowed || change.account().is_some() {
             return None;
         }
         if let (Some(people), Change::MemberAdded { member, .. }) = (&mut self.joined.people, change)
@@ -238,11 +237,15 @@ impl Scope {
         if person_to_name(one).is_some_and(|user| !self.former_guests.remove(user) && !self.wants_profile(user)) {
             return None;
         }
-        let frame = if self.joined.is_limited { self.censor(frame, is_removed)? } else { frame.clone() };
+        let frame = self.censor(frame, is_removed && self.joined.is_limited, restrictions)?;
         if self.is_joined() && one.event.message().is_some() && self.is_among(one) {
             return Some(StreamItem::ForYou(frame));
         }
-        let is_for_user = is_own || channel.is_private() || change.only_for().is_some() || *channel == *ACCOUNTS;
+        let is_for_user = is_own
+            || channel.is_generated()
+            || change.only_for().is_some()
+            || *channel == *ACCOUNTS
+            || change.takes_channel_away();
         let is_joined = self.is_joined() && (is_for_user || self.joined.public.contains(channel) || self.is_among(one));
         (is_joined || self.wants_all() || self.wanted.channels.contains(channel)).then_some(StreamItem::Event(frame))
     }
@@ -280,7 +283,8 @@ mod tests {
             let visibility = Visibility { reach, channels, ..Visibility::default() };
             let joined =
                 Joined::new(UserName::new("eve").expect("a name"), visibility, Index(1), &PeopleLists::default());
-            let item = Scope::new(Wanted::default(), joined).pass(&forward()).expect("an event");
+            let item =
+                Scope::new(Wanted::default(), joined).pass(&forward(), &Restrictions::default()).expect("an event");
             item.message().contains("sale")
         };
 

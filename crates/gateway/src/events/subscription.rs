@@ -181,10 +181,11 @@ impl Subscription {
 
     fn may_hear(&self, notice: &Notice) -> bool {
         let scope = &self.scope;
+        let may_see = |channel| scope.may_see(channel, &self.slot.shared.service.known_restrictions());
         match notice {
             Notice::Presence { user, .. } => scope.knows(user),
-            Notice::Typing { user, channel, .. } => scope.may_see(channel) && scope.knows(user),
-            Notice::Status { status, .. } => scope.may_see(&status.place.channel) && scope.knows(&status.place.user),
+            Notice::Typing { user, channel, .. } => may_see(channel) && scope.knows(user),
+            Notice::Status { status, .. } => may_see(&status.place.channel) && scope.knows(&status.place.user),
             Notice::OfApp { .. } | Notice::AppsChanged => true,
         }
     }
@@ -328,12 +329,9 @@ impl Subscription {
             let entry = *entry;
             let joined = check.await.unwrap_or_default();
             self.allowed = None;
-            match joined {
-                None => return false,
-                // A new guest must not get the backlog of the channels that the guest has lost.
-                Some(joined) if joined.is_limited() => self.set_joined(joined),
-                Some(_) => {}
-            }
+            let Some(joined) = joined else { return false };
+            // Nobody gets the backlog of a channel that they have lost.
+            self.set_joined(joined);
             self.allowed_at = entry;
         }
     }
@@ -359,6 +357,8 @@ impl Subscription {
         let id = self.slot.id;
         let mut bytes = 0;
         let State { buffer, fanout, profiles, .. } = &mut *self.slot.shared.state();
+        // Read under the buffer's lock, they are at least as new as its events.
+        let restrictions = self.slot.shared.service.known_restrictions();
         if let Some(start) =
             self.unchecked_start.take_if(|start| buffer.through().is_some_and(|end| end.index >= *start))
         {
@@ -384,7 +384,7 @@ impl Subscription {
                 }
                 Step::Event(at, frame) => {
                     let needs_recheck = self.needs_recheck(frame.feed_event());
-                    items.extend(self.scope.pass(frame).inspect(|item| bytes += item.bytes()));
+                    items.extend(self.scope.pass(frame, &restrictions).inspect(|item| bytes += item.bytes()));
                     if needs_recheck {
                         self.recheck_at = Some(at.index);
                         return Blocked::NeedsAccessCheck;
@@ -432,7 +432,10 @@ impl Subscription {
         }
         match feed {
             Some(Feed::Page(page)) if page.goes_beyond(self.position()) => {
-                items.extend(page.events.iter().filter_map(|one| self.scope.pass(&Frame::of(one.clone()))));
+                let restrictions = self.slot.shared.service.known_restrictions();
+                items.extend(
+                    page.events.iter().filter_map(|one| self.scope.pass(&Frame::of(one.clone()), &restrictions)),
+                );
                 let is_reset = self.follower.on_read(&Feed::Page(page));
                 debug_assert!(!is_reset, "a page is no reset");
                 if items.is_empty() {

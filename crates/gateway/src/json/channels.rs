@@ -23,6 +23,9 @@ pub struct ChannelJson<'a> {
     topic: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     purpose: Option<&'a str>,
+    /// The channel was made private. A channel that began as a private one has a name that begins with `G` instead.
+    #[serde(skip_serializing_if = "Not::not")]
+    private: bool,
     #[serde(skip_serializing_if = "Not::not")]
     archived: bool,
     /// Only admins and apps post.
@@ -46,6 +49,7 @@ impl<'a> From<&'a DescribedChannel> for ChannelJson<'a> {
             purpose,
             current_name,
             read_only,
+            private: described.attributes.made_private.is_some(),
             bookmarked_at,
             ..Self::of(&described.channel, described.details.as_ref())
         }
@@ -63,6 +67,7 @@ impl<'a> ChannelJson<'a> {
             purpose: None,
             current_name: None,
             read_only: false,
+            private: false,
             bookmarked_at: None,
             archived: details.is_some_and(|details| details.is_archived),
             retention_days: details.and_then(retention_days),

@@ -286,7 +286,7 @@ impl<'a> MessageJson<'a> {
 
     /// A message as events show it. Events of private conversations omit the stars.
     pub fn in_event(message: &'a Message, notes: &'a [Note]) -> Self {
-        let starred_by = (!message.channel.is_private()).then_some(&message.starred_by[..]);
+        let starred_by = (!message.channel.is_generated()).then_some(&message.starred_by[..]);
         Self { starred_by, ..Self::of(message, notes) }
     }
 }

@@ -20,6 +20,7 @@ pub mod pages;
 pub mod positions;
 mod recent;
 mod renames;
+mod restrictions;
 mod seal_key;
 pub mod setbacks;
 pub mod suspensions;
@@ -70,6 +71,7 @@ pub struct ClientService {
     pub batcher: batcher::Batcher,
     recent: recent::RecentReport,
     unique_names: namesakes::UniqueNames,
+    restrictions: restrictions::KnownRestrictions,
     activity: activity::Unrecorded,
     cluster_id: Arc<OnceCell<ClusterId>>,
     shortage: Arc<Mutex<Option<Shortage>>>,
@@ -104,6 +106,7 @@ impl ClientService {
             batcher: Default::default(),
             recent: Default::default(),
             unique_names: Default::default(),
+            restrictions: Default::default(),
             setbacks: Default::default(),
             activity: Default::default(),
             cluster_id: Arc::default(),
@@ -315,8 +318,8 @@ fn needs_no_account(query: &Query) -> bool {
     match query {
         Query::History(ReadHistory { channel, .. })
         | Query::Stars(ReadStars { channel, .. })
-        | Query::Channel(ReadChannel { channel }) => !channel.is_private(),
-        Query::PageUnlessKnown(_) => query.channel().is_some_and(|channel| !channel.is_private()),
+        | Query::Channel(ReadChannel { channel }) => !channel.is_generated(),
+        Query::PageUnlessKnown(_) => query.channel().is_some_and(|channel| !channel.is_generated()),
         other => matches!(other, Query::Message(_) | Query::Channels(_) | Query::Access(_)),
     }
 }

@@ -26,7 +26,7 @@ pub struct TypedChannel {
 impl TypedChannel {
     /// `name` is the parsed form of `typed`.
     pub fn new(typed: &str, name: ChannelName) -> Self {
-        Self { is_exact: typed.trim_start().starts_with('#') || name.is_private(), name }
+        Self { is_exact: typed.trim_start().starts_with('#') || name.is_generated(), name }
     }
 
     /// A reply is exact, too, because it is refused outside of the channel of its thread.

@@ -17,7 +17,7 @@ impl ClientService {
         &self,
         mut operation: Operation,
     ) -> Result<(Outcome, Receipt), ServiceError> {
-        if operation.action.channel_mut().is_none_or(|channel| channel.is_private()) {
+        if operation.action.channel_mut().is_none_or(|channel| channel.is_generated()) {
             return self.execute(operation).await;
         }
         match self.execute(operation.clone()).await {

@@ -43,7 +43,7 @@ impl BulkExport {
             return Ok(());
         }
 
-        let public = links.iter().filter(|link| link.is_current && !link.is_removed && !link.channel.is_private());
+        let public = links.iter().filter(|link| link.is_current && !link.is_removed && !link.channel.is_generated());
         let public = BTreeMap::from_iter(public.map(|link| (&link.source, &link.channel)));
         for conversation in self.survey.conversations.iter().filter(|one| !self.is_opened(one)) {
             if let Some((team, _)) = open_channel(conversation)

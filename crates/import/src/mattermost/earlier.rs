@@ -54,7 +54,7 @@ impl BulkExport {
 
             self.has_several_teams = true;
             if brings_team
-                && !link.channel.is_private()
+                && !link.channel.is_generated()
                 && !self.choices.open_teams.iter().any(|open| short(open) == team)
             {
                 return Err(format!(

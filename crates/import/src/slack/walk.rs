@@ -162,7 +162,7 @@ fn owners<'c>(
     }
     let mut owners = BTreeMap::new();
     for (folder, claims) in claims.into_iter().filter(|(folder, _)| folders.contains_key(*folder)) {
-        let are_public = claims.iter().all(|(_, channel)| channel.is_some_and(|channel| !channel.is_private()));
+        let are_public = claims.iter().all(|(_, channel)| channel.is_some_and(|channel| !channel.is_generated()));
         if (are_public || claims.len() == 1)
             && let Some((index, Some(channel))) = claims.first()
         {

@@ -83,7 +83,7 @@ pub fn opening(Conversation { key, kind, members, .. }: &Conversation, seed: usi
         }
     }
 
-    let messages = (1..=if channel.is_private() { 1 } else { HISTORY }).rev().map(|age| {
+    let messages = (1..=if channel.is_generated() { 1 } else { HISTORY }).rev().map(|age| {
         let posted_at = Timestamp(now().0 - age * HOUR_US);
         let user = members[random.usize(..members.len())].clone();
         Ok(ImportedMessage { posted_at, user, text: Text::new(&chart::text(random))?, with: Vec::new() })

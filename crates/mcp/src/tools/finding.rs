@@ -91,7 +91,7 @@ pub struct ListConversations {
 }
 
 fn conversation(key: &ChannelName, details: &Details, attributes: &ChannelAttributes) -> Value {
-    let kind = match (key.is_direct(), key.is_private()) {
+    let kind = match (key.is_direct(), key.is_private(attributes)) {
         (true, _) => "direct",
         (false, true) => "private",
         (false, false) => "public",
@@ -116,7 +116,7 @@ fn has_words(ListedConversation { conversation: one, attributes }: &ListedConver
     let name = attributes.name.as_ref().unwrap_or(&one.channel.name);
     let names =
         one.members.iter().map(|member| member.as_str()).chain(one.details.title.as_ref().map(|title| title.as_str()));
-    names.chain((!name.is_private()).then_some(name.as_str())).any(|name| fold(name).contains(words))
+    names.chain((!name.is_generated()).then_some(name.as_str())).any(|name| fold(name).contains(words))
 }
 
 impl Tool for ListConversations {

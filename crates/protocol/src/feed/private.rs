@@ -25,7 +25,7 @@ impl Memberships {
     pub fn new(user: UserName, channels: impl Iterator<Item = ChannelName>, as_of: Index) -> Self {
         Self {
             user: Some(user),
-            channels: channels.filter(ChannelName::is_private).collect(),
+            channels: channels.filter(ChannelName::is_generated).collect(),
             is_limited: false,
             as_of,
         }
@@ -37,7 +37,7 @@ impl Memberships {
     }
 
     fn is_open(&self, channel: &ChannelName) -> bool {
-        !channel.is_private() && (!self.is_limited || *channel == *ACCOUNTS)
+        !channel.is_generated() && (!self.is_limited || *channel == *ACCOUNTS)
     }
 
     pub fn channels(&self) -> impl Iterator<Item = &ChannelName> {

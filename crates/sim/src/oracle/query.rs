@@ -57,7 +57,7 @@ impl Oracle {
             return Err(Refusal::FileNotFound(*id).into());
         }
         let is_member = |channel: &_| caller.is_some_and(|caller| self.access.sees(channel, &caller.user, at));
-        self.answer(query, &|channel| !channel.is_private() || is_member(channel), at)
+        self.answer(query, &|channel| !channel.is_generated() || is_member(channel), at)
     }
 
     /// Like `query`, but without access checks. A gateway filters for each user itself.
@@ -166,7 +166,7 @@ impl Oracle {
     }
 
     fn list(&self, limit: u32, after: Option<&ChannelName>, at: Index) -> Found {
-        let there = self.channels.values().filter(|known| known.is_there(at) && !known.channel.name.is_private());
+        let there = self.channels.values().filter(|known| known.is_there(at) && !known.channel.name.is_generated());
         let there = there.map(|known| &known.channel);
         let mut wanted = there.filter(|channel| after.is_none_or(|after| channel.name > *after));
         let channels = wanted.by_ref().take(limit as usize).map(|channel| self.access.described(channel, at)).collect();

@@ -1,10 +1,11 @@
 //! Compares the model with the answers that the store gives to each user and to each token.
 
 use super::Team;
+use super::channels::State;
 use crate::reference::Reference;
 use lockstep_chat::{
-    Proof, Reach, ReadAccess, ReadAssistantPolicy, ReadChannel, ReadGroups, ReadTimers, ReadVisibility, TIMERS_MAX,
-    Task, UserName, Visibility,
+    Proof, Reach, ReadAccess, ReadAssistantPolicy, ReadChannel, ReadChannels, ReadGroups, ReadMessage,
+    ReadRestrictions, ReadTimers, ReadVisibility, TIMERS_MAX, Task, UserName, Visibility,
 };
 use lockstep_protocol::invariant::{Checked, Invariant, require};
 use std::fmt::{Arguments, Debug};
@@ -60,18 +61,46 @@ impl Team {
         let stored = profile.map(|profile| (profile.account.is_admin, profile.attributes.ends_at));
         agree(format_args!("the role and the end of {user}"), stored, Some((person.is_admin, person.ends_at)))?;
 
+        let stored = store.read_as(user, Proof::Operator, ReadVisibility);
         let visibility = Visibility {
             reach: if person.is_guest { Reach::Guest } else { Reach::Team },
             channels: self.joined(user),
             groups: self.groups_of(user).iter().map(|group| group.handles[0].clone()).collect(),
             people: self.known_people(user),
+            restrictions_changed_at: stored.as_ref().and_then(|stored| stored.restrictions_changed_at),
         };
-        let stored = store.read_as(user, Proof::Operator, ReadVisibility);
         agree(format_args!("the reach of {user}"), stored.as_deref(), Some(&visibility))?;
 
-        self.channels.keys().try_for_each(|channel| {
+        self.compare_channels(store, user)
+    }
+
+    /// Compares each way to a channel: its name, its newest message, the list of channels, and a gateway's filter of events.
+    fn compare_channels(&self, store: &Reference, user: &UserName) -> Checked {
+        let listed = store.read_as(user, Proof::Operator, ReadChannels { limit: 100, after: None });
+        let restrictions = store.read(ReadRestrictions { known: None }).flatten().unwrap_or_default();
+        for channel in self.channels.keys() {
+            let sees = self.sees(user, channel);
             let is_seen = store.read_as(user, Proof::Operator, ReadChannel { channel: channel.clone() }).is_some();
-            agree(format_args!("whether {user} sees {channel}"), is_seen, self.sees(user, channel))
-        })
+            agree(format_args!("whether {user} sees {channel}"), is_seen, sees)?;
+
+            if let Some((&id, _)) = self.messages.iter().rfind(|(_, used)| *used == channel) {
+                let is_seen = store.read_as(user, Proof::Operator, ReadMessage { id }).is_some();
+                agree(format_args!("whether {user} sees the message {id} in {channel}"), is_seen, sees)?;
+            }
+
+            let is_listed = listed.iter().flat_map(|page| &page.channels).any(|one| one.channel.name == *channel);
+            agree(
+                format_args!("whether {channel} is listed for {user}"),
+                is_listed,
+                sees && !self.is_private(channel),
+            )?;
+
+            // `Memberships` filters the events of guests and of generated keys, and a removed channel has none.
+            if !self.is_guest(user) && !channel.is_generated() && self.state_of(channel) != Some(State::Removed) {
+                let is_allowed = restrictions.allow_channel(channel, self.is_member(user, channel));
+                agree(format_args!("whether {user} gets the events of {channel}"), is_allowed, sees)?;
+            }
+        }
+        Ok(())
     }
 }

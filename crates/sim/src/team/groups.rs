@@ -70,7 +70,7 @@ impl Team {
                 group.new_channels.retain(|name| names.contains(name));
                 group.channels.clone_from(names);
                 group.changed_at = at;
-                need(names.iter().all(|name| !name.is_private() && self.exists(name)))?;
+                need(names.iter().all(|name| !self.is_private(name) && self.exists(name)))?;
             }
             GroupChange::Role(role) => {
                 group.has_new_role |= group.role != *role;
@@ -186,7 +186,9 @@ impl Team {
         let groups = self.groups_of(user);
         for name in self.joined(user) {
             let gives = |group: &Group| group.role == Some(GroupRole::Guest) && group.channels.contains(&name);
-            self.set_member(&name, user, name.is_private() || groups.iter().any(gives));
+            if !self.is_private(&name) && !groups.iter().any(gives) {
+                self.set_member(&name, user, false);
+            }
         }
         self.set_guest(user, true, None)
     }

@@ -116,7 +116,7 @@ impl Team {
         if let Some(named) = &access.channels {
             need(named.iter().all(|channel| self.sees(by, channel)))?;
             for channel in self.joined(user) {
-                if !channel.is_direct() && (!self.is_guest(user) || self.sees(by, &channel)) {
+                if !channel.is_direct() && (!self.is_guest(user) || self.sees(by, &channel) || !self.exists(&channel)) {
                     self.set_member(&channel, user, false);
                 }
             }
@@ -244,7 +244,8 @@ impl Team {
         let must_end = person.is_inactive_there || person.is_blocked || person.has_ended;
         if self.has_suspensions() {
             // Nobody here has a password, so no account counts as used.
-            let is_blank = !self.is_suspended(user) && !self.joined(user).iter().any(|channel| channel.is_private());
+            let is_blank =
+                !self.is_suspended(user) && !self.joined(user).iter().any(|channel| self.is_private(channel));
             return match must_end {
                 true => self.suspend(user),
                 false if person.is_disabled && is_blank => self.resume(user),

@@ -154,13 +154,14 @@ impl<'k> Writer<'k> {
             let mut json = Renderer { url: "", ..self.view.renderer }.channel(channel, details, attributes, members);
             let ids: Vec<_> = members.iter().map(|member| slack::user_id(member.as_str())).collect();
             json["members"] = json!(ids);
-            let list = match (channel.name.is_private(), json["is_im"] == true, json["is_mpim"] == true) {
+            let list = match (channel.name.is_private(attributes), json["is_im"] == true, json["is_mpim"] == true) {
                 (false, ..) => "channels.json",
                 (_, true, _) => "dms.json",
                 (.., true) => "mpims.json",
                 _ => "groups.json",
             };
-            let title = if list == "groups.json" { details.title.as_ref() } else { None };
+            let title =
+                if list == "groups.json" && channel.name.is_generated() { details.title.as_ref() } else { None };
             let folder = title
                 .and_then(|title| folder_of(title.as_str(), &mut taken))
                 .unwrap_or_else(|| channel.name.to_string());

@@ -4,18 +4,20 @@ use super::history::paged;
 use super::json::unname_direct;
 use super::refused::SlackError;
 use super::request::SlackRequest;
+use super::request::channel;
 use super::table::Answer;
 use lockstep_chat::{
     AddMember, CHANNEL_BYTES_MAX, ChangeChannel, Channel, ChannelAttribute, ChannelAttributes, ChannelChange,
-    ChannelName, CreateChannel, DIRECT_MEMBERS_MAX, DescribedChannel, FindChannels, JoinedFilter, LOOKUP_NAMES_MAX,
-    Label, ListedConversation, Opening, PAGE_MAX, Purpose, ReadChannel, ReadChannels, ReadJoinedPage, ReadMembers,
-    SetChannelAttribute, Topic, UserName, Window, slack,
+    ChannelName, CreateChannel, DIRECT_MEMBERS_MAX, DeleteChannel, DescribedChannel, FindChannels, JoinedFilter,
+    LOOKUP_NAMES_MAX, Label, ListedConversation, MakePrivate, Opening, PAGE_MAX, Proof, Purpose, ReadChannel,
+    ReadChannels, ReadJoinedPage, ReadMembers, SetChannelAttribute, Topic, UserName, Window, slack,
 };
 use lockstep_gateway::actions::conversations::open_operation;
 use lockstep_parse::names;
 use lockstep_parse::names::direct_name;
+use lockstep_protocol::ids::Index;
 use serde_json::{Value, json};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Slack's conversation types, each with the JSON field that marks it.
 const TYPES: [(&str, &str); 4] =
@@ -82,7 +84,7 @@ impl SlackRequest<'_> {
         let found = self.described(self.channel()?).await?;
         let mut json = self.channel_json(&found).await?;
         if self.parameters.is_true("include_num_members") {
-            json["num_members"] = json!(self.count_members(&found.channel.name).await?);
+            json["num_members"] = json!(self.count_members(&found).await?);
         }
         Ok(json!({ "channel": json }))
     }
@@ -102,7 +104,7 @@ impl SlackRequest<'_> {
     pub async fn rename(&self) -> Answer {
         let name = self.new_name()?;
         let channel = self.changeable_channel().await?.channel.name;
-        if channel.is_private() {
+        if channel.is_generated() {
             self.require_free_title(name).await?;
             self.write(ChangeChannel { channel, change: ChannelChange::Title(Some(Label::new(name)?)).into() }).await?;
         } else {
@@ -196,7 +198,15 @@ impl SlackRequest<'_> {
         self.info().await
     }
 
-    /// Lists the caller's private conversations, and then the public channels. A cursor is the last id of the previous
+    pub async fn convert_to_private(&self) -> Answer {
+        self.write(MakePrivate { channel: channel(self.parameters.needed("channel_id")?)? }).await.map(|_| json!({}))
+    }
+
+    pub async fn delete_channel(&self) -> Answer {
+        self.write(DeleteChannel { channel: channel(self.parameters.needed("channel_id")?)? }).await.map(|_| json!({}))
+    }
+
+    /// Lists the conversations with generated keys, and then the channels that began as public ones. A cursor is the last id of the previous
     /// page. `only` has the keys that may be listed.
     pub async fn channels(&self, only: Option<BTreeSet<ChannelName>>) -> Answer {
         let types = self.parameters.text("types").unwrap_or(TYPES[0].0);
@@ -216,7 +226,7 @@ impl SlackRequest<'_> {
         let limit = self.parameters.limit()? as usize;
         let mut all = Vec::new();
         let size = (self.parameters.limit()? + 1).clamp(100, PAGE_MAX);
-        let starts_in_private = after.as_ref().is_none_or(ChannelName::is_private);
+        let starts_in_private = after.as_ref().is_none_or(ChannelName::is_generated);
         let filter = if starts_in_private { private_filter(&types) } else { None };
         let page = |filter| ReadJoinedPage { user: self.me.clone(), filter, after: after.clone(), limit: size };
         let mut next = filter.map(page);
@@ -227,17 +237,9 @@ impl SlackRequest<'_> {
             all.extend(channels.into_iter().filter(&is_wanted));
             next = last.map(|last| ReadJoinedPage { after: Some(last), ..page });
         }
-        let wants_public = types.contains(&TYPES[0].0);
-        let mut next = if wants_public { Some(after.filter(|after| !after.is_private())) } else { None };
-        while all.len() <= limit
-            && let Some(after) = next.take()
-        {
-            let (channels, last) = match &only {
-                Some(keys) => self.named_channels(keys, after, size).await?,
-                None => self.public_channels(after, size).await?,
-            };
-            all.extend(channels.into_iter().filter(&is_wanted));
-            next = last.map(Some);
+        if all.len() <= limit {
+            let after = after.filter(|after| !after.is_generated());
+            all.extend(self.with_chosen_keys(&types, only.as_ref(), after, is_wanted).await?);
         }
         let has_more = all.len() > limit;
         all.truncate(limit);
@@ -247,6 +249,43 @@ impl SlackRequest<'_> {
         let last = if has_more { all.last() } else { None };
         let cursor = last.and_then(|last| last["id"].as_str().map(str::to_owned));
         Ok(paged(json!({ "channels": all }), cursor))
+    }
+
+    /// The public channels and those that were made private, by key. There are more than the request's limit if more exist.
+    async fn with_chosen_keys(
+        &self,
+        types: &[&str],
+        only: Option<&BTreeSet<ChannelName>>,
+        after: Option<ChannelName>,
+        is_wanted: impl Fn(&Value) -> bool,
+    ) -> Result<Vec<Value>, SlackError> {
+        let mut made_private = BTreeSet::new();
+        if types.contains(&"private_channel") && self.caller.proof != Proof::Claimed {
+            made_private.extend(self.api.service.read_restrictions(Index::default()).await?.made_private().cloned());
+        }
+        let public = types.contains(&"public_channel").then_some(only);
+        let private = (!made_private.is_empty()).then_some(Some(&made_private));
+
+        let limit = self.parameters.limit()?;
+        let size = (limit + 1).clamp(100, PAGE_MAX);
+        let mut by_key = BTreeMap::new();
+        for keys in public.into_iter().chain(private) {
+            let (mut count, mut next) = (0, Some(after.clone()));
+            while count <= limit
+                && let Some(after) = next.take()
+            {
+                let (channels, last) = match keys {
+                    Some(keys) => self.named_channels(keys, after, size).await?,
+                    None => self.public_channels(after, size).await?,
+                };
+                for json in channels.into_iter().filter(&is_wanted) {
+                    by_key.insert(json["id"].as_str().and_then(slack::channel_of), json);
+                    count += 1;
+                }
+                next = last.map(Some);
+            }
+        }
+        Ok(by_key.into_values().collect())
     }
 
     /// A page of the caller's private conversations, and the last one if there may be more.
@@ -266,7 +305,7 @@ impl SlackRequest<'_> {
         after: Option<ChannelName>,
         limit: u32,
     ) -> Result<(Vec<Value>, Option<ChannelName>), SlackError> {
-        let mut rest = keys.iter().filter(|key| !key.is_private() && Some(*key) > after.as_ref()).cloned();
+        let mut rest = keys.iter().filter(|key| !key.is_generated() && Some(*key) > after.as_ref()).cloned();
         let names = Vec::from_iter(rest.by_ref().take(LOOKUP_NAMES_MAX.min(limit as usize)));
         let last = rest.next().and(names.last().cloned());
 
@@ -286,7 +325,7 @@ impl SlackRequest<'_> {
         let page = self.read(ReadChannels { limit, after }).await?;
         let json = |one| self.renderer().described(one, &[]);
         let last = if page.has_more { page.channels.last().map(|last| last.channel.name.clone()) } else { None };
-        Ok((page.channels.iter().filter(|one| !one.channel.name.is_private()).map(json).collect(), last))
+        Ok((page.channels.iter().filter(|one| !one.channel.name.is_generated()).map(json).collect(), last))
     }
 }
 

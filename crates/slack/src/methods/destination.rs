@@ -74,7 +74,7 @@ impl SlackRequest<'_> {
             }
             bound => return bound,
         };
-        if bound.as_ref().is_none_or(|bound| !bound.is_private()) {
+        if bound.as_ref().is_none_or(|bound| !bound.is_generated()) {
             return Ok(bound);
         }
         // Such a token reaches a private channel only by its id, and must not learn its title.
@@ -98,7 +98,7 @@ impl SlackRequest<'_> {
             return named;
         }
         let chosen = self.choose(&titled, public.as_ref(), to.starts_with('#')).await?;
-        if chosen.name.is_private() && !may_read { Err(ambiguous()) } else { Ok(chosen.name.clone()) }
+        if chosen.name.is_generated() && !may_read { Err(ambiguous()) } else { Ok(chosen.name.clone()) }
     }
 
     async fn find_channel(&self, name: ChannelName) -> Result<Option<Named>, SlackError> {

@@ -85,8 +85,7 @@ pub async fn for_reader(api: &ClientApi, me: &UserName, feed_event: &FeedEvent) 
         renderer.is_group = members.is_some_and(|page| page.has_more);
     }
     // The event of a private conversation has neither title nor topic.
-    if channel.is_private()
-        && renderer.described.is_some()
+    if renderer.described.as_ref().is_some_and(|described| channel.is_private(&described.attributes))
         && (renderer.view.is_exact || matches!(event.change, Change::ChannelEdited { .. }))
     {
         renderer.described = read_now(api, me, ReadChannel { channel }).await?;
@@ -105,7 +104,7 @@ fn is_of_refused_guest(view: &View<'_>, event: &Event, subject: &Subject) -> boo
         && (is_guest(&event.user) || matches!(subject, Subject::Message(message, _) if is_guest(&message.user)))
 }
 
-/// None if the reader may see the subject as it is. Only a limited reach can hide the source of a forward.
+/// None if the reader may see the subject as it is.
 async fn without_hidden_source(
     api: &ClientApi,
     view: &View<'_>,
@@ -113,7 +112,7 @@ async fn without_hidden_source(
 ) -> Result<Option<Subject>, SlackError> {
     let me = view.renderer.me;
     let Subject::Message(message, _) = subject else { return Ok(None) };
-    if subject.forwarded_from().is_none() || reach_of(view, me) == Reach::Team {
+    if subject.forwarded_from().is_none() {
         return Ok(None);
     }
     if message_now(api, me, message.id).await?.is_some_and(|seen| seen.forwarded_from().is_some()) {
@@ -145,7 +144,7 @@ impl EventRenderer<'_> {
     /// Slack's `channel_type`.
     fn kind(&self) -> &'static str {
         let channel = self.event.change.channel();
-        match (channel.is_direct(), channel.is_private()) {
+        match (channel.is_direct(), channel.is_generated()) {
             (true, _) if self.is_group => "mpim",
             (true, _) => "im",
             (false, true) => "group",
@@ -278,7 +277,11 @@ impl EventRenderer<'_> {
             |members: &[UserName]| self.described.as_ref().map(|one| self.view.renderer.described(one, members));
         match &self.event.change {
             Change::ChannelCreated { .. } => vec![self.created()],
-            Change::ChannelRemoved { channel } if !channel.is_direct() => {
+            Change::ChannelRemoved { channel }
+            | Change::ChannelHidden { channel }
+            | Change::ChannelDeleted { channel }
+                if !channel.is_direct() =>
+            {
                 vec![json!({ "type": self.type_of("deleted"), "channel": self.channel() })]
             }
             Change::ConversationOpened { members, .. } => {

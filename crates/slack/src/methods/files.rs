@@ -78,7 +78,7 @@ impl SlackRequest<'_> {
         json["ims"] = json!([]);
         json["shares"] = json!({});
         if let Some((channel, ts)) = message {
-            let (list, kind) = match (channel.is_private(), channel.is_direct()) {
+            let (list, kind) = match (channel.is_generated(), channel.is_direct()) {
                 (false, _) => ("channels", "public"),
                 (true, is_direct) => (if is_direct { "ims" } else { "groups" }, "private"),
             };

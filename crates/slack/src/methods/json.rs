@@ -100,7 +100,7 @@ impl Renderer<'_> {
             "mode": "hosted",
             "user": slack::user_id(user),
             "is_external": false,
-            "is_public": channel.is_some_and(|channel| !channel.is_private()),
+            "is_public": channel.is_some_and(|channel| !channel.is_generated()),
             "permalink": address,
             "url_private": address,
             "url_private_download": address,
@@ -122,13 +122,13 @@ impl Renderer<'_> {
         members: &[UserName],
     ) -> Value {
         let name = channel.name.as_str();
-        let is_private = channel.name.is_private();
+        let is_private = channel.name.is_private(attributes);
         let is_direct = channel.name.is_direct();
         let is_im = is_direct && members.len() <= 2;
         let title = details.title.as_ref().map(Label::as_str);
         let shown = match is_direct {
             true => format!("mpdm-{}-1", members.iter().map(UserName::as_str).collect::<Vec<_>>().join("--")),
-            false if is_private => title.unwrap_or(name).to_owned(),
+            false if channel.name.is_generated() => title.unwrap_or(name).to_owned(),
             false => attributes.name.as_ref().unwrap_or(&channel.name).to_string(),
         };
         let creator = slack::user_id(channel.created_by.as_str());

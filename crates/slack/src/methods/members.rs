@@ -138,11 +138,11 @@ impl SlackRequest<'_> {
     /// Members, and the cursor of the next page.
     async fn page_of_members(
         &self,
-        channel: &ChannelName,
+        DescribedChannel { channel, attributes, .. }: &DescribedChannel,
         (limit, after): (u32, Option<UserName>),
     ) -> Result<(Vec<UserName>, Option<UserName>), SlackError> {
-        if channel.is_private() || self.is_bot().await? {
-            let page = self.read(ReadMembers { channel: channel.clone(), limit, after }).await?;
+        if channel.name.is_private(attributes) || self.is_bot().await? {
+            let page = self.read(ReadMembers { channel: channel.name.clone(), limit, after }).await?;
             let last = if page.has_more { page.members.last().cloned() } else { None };
             return Ok((page.members, last));
         }
@@ -164,8 +164,9 @@ impl SlackRequest<'_> {
         Ok((members, last))
     }
 
-    pub async fn count_members(&self, channel: &ChannelName) -> Result<usize, SlackError> {
-        if channel.is_private() || self.is_bot().await? {
+    pub async fn count_members(&self, described: &DescribedChannel) -> Result<usize, SlackError> {
+        let channel = &described.channel.name;
+        if channel.is_private(&described.attributes) || self.is_bot().await? {
             let (names, window) = (Some(vec![channel.clone()]), Window { skip: 0, limit: 1 });
             let read = FindChannels { words: None, names, is_archived: None, user: self.me.clone(), window };
             return Ok(self.read(read).await?.found.pop().map_or(0, |found| found.member_count));
@@ -180,9 +181,9 @@ impl SlackRequest<'_> {
     }
 
     pub async fn members(&self) -> Answer {
-        let channel = self.described(self.channel()?).await?.channel;
+        let channel = self.described(self.channel()?).await?;
         let page = (self.parameters.limit()?, self.user_before()?);
-        let (members, last) = self.page_of_members(&channel.name, page).await?;
+        let (members, last) = self.page_of_members(&channel, page).await?;
         let ids: Vec<_> = members.iter().map(|member| slack::user_id(member.as_str())).collect();
         Ok(paged(json!({ "members": ids }), last.map(|last| slack::user_id(last.as_str()))))
     }

@@ -98,6 +98,8 @@ impl SlackRequest<'_> {
             "conversations.setTopic" => self.set_topic().await,
             "conversations.setPurpose" => self.set_purpose().await,
             "conversations.rename" => self.rename().await,
+            "admin.conversations.convertToPrivate" => self.convert_to_private().await,
+            "admin.conversations.delete" => self.delete_channel().await,
             "conversations.invite" => self.invite().await,
             "conversations.kick" => self.kick().await,
             "conversations.leave" => self.leave().await,

@@ -33,6 +33,7 @@ use lockstep_parse::markdown::Sender;
 use lockstep_parse::slack::content::Content;
 use lockstep_parse::slack::markdown;
 use lockstep_parse::slack::parameters::Parameters;
+use lockstep_protocol::ids::Index;
 
 const PLAIN: &str = "text/plain; charset=utf-8";
 /// The header with the cause of a refusal. The body cannot hold it, because senders compare the whole body.
@@ -80,7 +81,10 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     // A name marks the message as a program's, so that bots do not answer it.
     sent.0.entry("username").or_insert_with(|| token.user.as_str().into());
     // The webhook of a private channel ignores `channel`. Otherwise its messages could reach a public channel.
-    let to = if own.is_private() { None } else { sent.text("channel") };
+    let to = match sent.text("channel") {
+        Some(to) if !is_private(api, own).await? => Some(to),
+        Some(_) | None => None,
+    };
     let content = Content::of_webhook(&sent);
     let (to, proof) = match to.and_then(addressee) {
         Some(user) if content.is_ok() => {
@@ -91,7 +95,7 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
         Some(_) => return Ok(content.map(drop)?),
         None => (destination(api, (&token.user, proof), own, to).await?, proof),
     };
-    let restores = to == *own && !own.is_private();
+    let restores = to == *own && !own.is_generated();
     let post = posted((to.clone(), sent.text("thread_ts")), sent.is_true("reply_broadcast"), content?)?;
     // Without accounts, a post restores the channel if it was removed while it was empty.
     let post = if restores { post.creating_channel() } else { post };
@@ -103,6 +107,14 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
         check_signature().await?;
     }
     report_lost_channel(api, &token, &to, written).await
+}
+
+async fn is_private(api: &ClientApi, channel: &ChannelName) -> Result<bool, SlackError> {
+    if channel.is_generated() {
+        return Ok(true);
+    }
+    let restrictions = api.service.read_restrictions(Index::default()).await?;
+    Ok(restrictions.by_channel.get(channel).is_some_and(|restriction| restriction.is_private))
 }
 
 /// The webhook's own channel, or the other one that the message names.
@@ -143,7 +155,7 @@ async fn report_lost_channel(
     let is_own = matches!(&webhook.kind, TokenKind::Webhook { channel: own } if own == channel);
     let cause = match &written {
         Err(refused) if refused.code == "is_archived" => Cause::Archived,
-        Err(refused) if refused.code == "channel_not_found" && is_own && channel.is_private() => Cause::NoMember,
+        Err(refused) if refused.code == "channel_not_found" && is_own && channel.is_generated() => Cause::NoMember,
         Err(refused) if refused.code == "channel_not_found" && is_own => Cause::Removed,
         Ok(()) | Err(_) => return written,
     };

@@ -643,6 +643,7 @@
  *   created_by: string,
  *   current_name?: string | null,
  *   name: string,
+ *   private?: boolean,
  *   purpose?: string | null,
  *   read_only?: boolean,
  *   retention_days?: number | null,
@@ -670,6 +671,7 @@
  * @typedef {{
  *   archived?: boolean | null,
  *   name?: string | null,
+ *   private?: boolean | null,
  *   purpose?: string | null,
  *   read_only?: boolean | null,
  *   title?: string | null,
@@ -847,6 +849,21 @@
  *   promised: Array<string>,
  *   votes: number,
  * }} Decision
+ */
+
+/**
+ * @typedef {{
+ *   channel: Channel,
+ *   deleted_at: Instant,
+ *   deleted_by: string,
+ *   restorable_until?: Instant | null,
+ * }} DeletedChannel
+ */
+
+/**
+ * @typedef {{
+ *   channels: Array<DeletedChannel>,
+ * }} DeletedChannelList
  */
 
 /**

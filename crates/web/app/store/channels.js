@@ -20,6 +20,7 @@ const UNSET = {
   title: null,
   topic: null,
   purpose: null,
+  private: false,
   archived: false,
   read_only: false,
   bookmarked_at: null,
@@ -32,10 +33,15 @@ export const channels = new Table();
 /** Keys by new name and by Slack id. @type {Table<string>} */
 const keys = new Table();
 
+/** The keys of the channels that the user has lost while the page was open. @type {Set<string>} */
+export const lostChannels = new Set();
+
+/** The key of a direct conversation, or of a channel that began as a private one. It is no name to show. @param {string} key */
+export const isGenerated = (key) => /^[GD][A-Z2-7]{20}$/.test(key);
 /** A private channel or a direct conversation. @param {string} key */
-export const isPrivate = (key) => /^[GD][A-Z2-7]{20}$/.test(key);
+export const isPrivate = (key) => isGenerated(key) || Boolean(channels.get(key)?.private);
 /** @param {string} key */
-export const isDirect = (key) => isPrivate(key) && key.startsWith("D");
+export const isDirect = (key) => isGenerated(key) && key.startsWith("D");
 
 const batch = batched(async (names) => {
   /** @type {ChannelPage | null} */
@@ -52,7 +58,10 @@ export function patchChannel(fields) {
 }
 
 /** Takes a whole channel from an answer or an event. @param {Channel} whole */
-export const learnChannel = (whole) => patchChannel({ ...UNSET, ...whole });
+export function learnChannel(whole) {
+  lostChannels.delete(whole.name);
+  patchChannel({ ...UNSET, ...whole });
+}
 
 /** @param {string} key */
 export async function reloadChannel(key) {
@@ -92,11 +101,11 @@ export function partnersOf(key) {
   return others?.length === 0 ? [me()] : others ?? [];
 }
 
-/** "general", or "Tom Becker, Maria". It is never the key of a private conversation. @param {string} key */
+/** "general", or "Tom Becker, Maria". It is never a generated key. @param {string} key */
 export function titleOf(key) {
   if (isDirect(key)) return enumerated(partnersOf(key).map(nameOf)) || t("Direct message");
   const { title, current_name } = channels.get(key) ?? channel(key);
-  return isPrivate(key) ? title ?? t("Private channel") : title ?? current_name ?? key;
+  return isGenerated(key) ? title ?? t("Private channel") : title ?? current_name ?? key;
 }
 
 /** "#general", or "Tom Becker". @param {string} key */

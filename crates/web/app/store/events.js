@@ -6,8 +6,10 @@ import { renew } from "./changes.js";
 import {
   channels,
   isDirect,
+  isGenerated,
   isPrivate,
   learnChannel,
+  lostChannels,
   patchChannel,
   refreshChannel,
   reloadChannel,
@@ -102,18 +104,30 @@ function hearMember({ type, member }, key) {
   else refreshChannel(key);
 }
 
+/** It may be a deleted channel that returns with its members and messages. @param {string} type @param {Channel} channel */
+function hearNewChannel(type, channel) {
+  const wasLost = lostChannels.has(channel.name);
+  if (type === "channel_created") learnChannel(channel);
+  if (isShared()) loadJoined();
+  if (!wasLost) return;
+
+  resetTimelines(channel.name);
+  loadInbox();
+}
+
 /** @param {Event} event @param {Channel} channel */
 function hearChannel(event, channel) {
   const { type } = event;
   const key = channel.name;
   if (type === "conversation_read") hearOfRead(event);
-  else if (type === "conversation_opened") loadJoined();
+  else if (type === "conversation_opened" || type === "channel_created") hearNewChannel(type, channel);
   else if (type === "conversation_closed" || type === "conversation_reopened") {
     patchChannel({ name: key, closed: type === "conversation_closed" });
   } else if (type === "member_added" || type === "member_removed") hearMember(event, key);
-  else if (type === "channel_changed" && isPrivate(key)) reloadChannel(key);
-  else if (type === "channel_changed" || type === "channel_created") learnChannel(channel);
+  else if (type === "channel_changed" && (channel.private || isPrivate(key))) reloadChannel(key);
+  else if (type === "channel_changed") learnChannel(channel);
   else if (type === "channel_removed") {
+    lostChannels.add(key);
     channels.delete(key);
     setJoined(key, false);
     dropTimelines(key);
@@ -126,7 +140,7 @@ function hearChannel(event, channel) {
 /** @param {Event} event */
 function changesInbox(event) {
   const { type, message, member } = event;
-  if (!message) return type === "inbox_changed" || type === "inbox_item" || member === me();
+  if (!message) return ["inbox_changed", "inbox_item", "channel_removed"].includes(type) || member === me();
   if (type === "message_posted") return mayBeForMe(message, event);
   const isListed = summary.peek()?.items.some(({ id }) => id === message.id);
   return type === "message_edited" ? isListed || mayBeForMe(message, event) : type === "message_deleted" && isListed;
@@ -136,7 +150,7 @@ function changesInbox(event) {
 export function hearEvent(event) {
   const { type, message, channel, account } = event;
   // The cluster was closed after the page was opened.
-  if (isPrivate(message?.channel ?? channel?.name ?? "") && !isShared()) return restart();
+  if (isGenerated(message?.channel ?? channel?.name ?? "") && !isShared()) return restart();
   if (message && type === "message_grown") return hearOfPiece(message);
   const heard = { ...event, isArrival: arrivesWith(event) };
   if (message && type === "message_posted") {

@@ -1,7 +1,7 @@
 // The public channels whose events the page needs, whether the user has joined them or not.
 
 import { signal } from "../lib/signal.js";
-import { isPrivate } from "./channels.js";
+import { isGenerated } from "./channels.js";
 
 /** The keys go into an address, and proxies limit its length. */
 const NAMED_MAX = 60;
@@ -13,7 +13,7 @@ const needs = { timelines: [], inbox: [], list: [] };
 export const named = signal(/** @type {string[]} */ ([]));
 
 /** An address may hold anything, and the gateway refuses a stream with an invalid key. @param {string} key */
-const isPublic = (key) => /^[a-z0-9][a-z0-9_-]{0,79}$/i.test(key) && !isPrivate(key);
+const isPublic = (key) => /^[a-z0-9][a-z0-9_-]{0,79}$/i.test(key) && !isGenerated(key);
 
 /** Adds the channels of one more page of a list. @param {string[]} keys */
 export const needToo = (keys) => need("list", [...new Set([...keys, ...needs.list])].slice(0, NAMED_MAX));

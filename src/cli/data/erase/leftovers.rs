@@ -53,6 +53,11 @@ impl Leftover {
         Self::new("former_folder", place, detail)
     }
 
+    pub(super) fn deleted_channel(name: &str) -> Self {
+        let detail = "an admin can still restore this deleted channel. To erase it now, add --yes";
+        Self::new("deleted_channel", name, detail)
+    }
+
     fn old_data(old: &OldData, on_machine: &str) -> Self {
         let detail = match old.kind {
             OldKind::Replaced => "a restore has put the earlier data aside here. Delete this folder",

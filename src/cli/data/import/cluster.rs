@@ -8,18 +8,19 @@ use lockstep_actors::gateway::ClientRequest;
 use lockstep_chat::{
     Act, Action, ChannelName, EMPTIED, EmailAddress, File, FoundGroup, IMPORT_ITEMS_MAX, ImportAnswer, ImportLink,
     ImportQuery, ImportedArchive, ImportedDetail, ImportedMessage, ImportedPerson, ListedFile, Outcome, PAGE_MAX,
-    Profile, ReadAccess, ReadAddresses, ReadChannelKey, ReadGroups, ReadImports, ReadWebhooks, Refusal, TokenId,
-    TokenKind, TypedRead, UserName,
+    Profile, ReadAccess, ReadAddresses, ReadChannelKey, ReadGroups, ReadImports, ReadWebhooks, Refusal, Restrictions,
+    TokenId, TokenKind, TypedRead, UserName,
 };
 use lockstep_gateway::service::admins::all_profiles;
 use lockstep_gateway::service::{ClientService, operator as as_operator};
 use lockstep_gateway::upkeep::file_limits::FileLimits;
 use lockstep_import::report::Mode;
-use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::ids::{Index, Timestamp};
 use lockstep_protocol::operation::{Answer, OperationError};
 use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::path::Path;
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::OnceCell;
 
@@ -206,6 +207,11 @@ impl Cluster {
 
     pub async fn is_further_name(&self, name: &ChannelName) -> Result<bool, CommandError> {
         Ok(self.read(ReadChannelKey { name: name.clone() }).await?.is_some_and(|found| found.key != *name))
+    }
+
+    pub async fn restrictions(&self) -> Result<Arc<Restrictions>, CommandError> {
+        let Some(operator) = &self.operator else { return Ok(Arc::default()) };
+        Ok(operator.service().read_restrictions(Index::default()).await?)
     }
 
     pub async fn is_closed(&self) -> Result<bool, CommandError> {

@@ -7,7 +7,10 @@
 
 use super::cluster::{Cluster, REQUESTS_AT_ONCE, at_once};
 use crate::cli::common::CommandError;
-use lockstep_chat::{ChannelName, ImportLink, ImportedDescription, Label, Origin, ReadChannel, Refusal, UserName};
+use lockstep_chat::{
+    ChannelName, ImportLink, ImportedDescription, Label, Origin, ReadChannel, Refusal, Restriction, Restrictions,
+    UserName,
+};
 use lockstep_gateway::auth::secrets;
 use lockstep_import::export::{Kind, Source, split};
 use lockstep_import::names::{Names, label};
@@ -17,6 +20,7 @@ use lockstep_parse::names::direct_name;
 use lockstep_protocol::ids::Timestamp;
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 const ORDER_UNKNOWN: &str = "this archive is no newer than an earlier one; if it is the newest, add --newest";
 const MEMBERS_MISSING: &str = "private conversation that is left out, because its record lacks `members`: its readers \
@@ -73,6 +77,7 @@ pub struct Planner<'a> {
     /// Direct conversations that are known to have no messages.
     empty: BTreeSet<ChannelName>,
     names: Names,
+    restrictions: Arc<Restrictions>,
     is_closed: bool,
     as_of: Timestamp,
     /// Stands in for the time of an archive that was imported before cluster version 10.
@@ -118,6 +123,7 @@ impl<'a> Planner<'a> {
             used,
             empty: BTreeSet::new(),
             names,
+            restrictions: cluster.restrictions().await?,
             is_closed,
             as_of,
             earlier_as_of,
@@ -151,6 +157,10 @@ impl<'a> Planner<'a> {
             self.report.lose(MEMBERS_MISSING, &source.name);
             return Ok(None);
         }
+        if current.is_some_and(|link| self.is_deleted(link)) {
+            self.report.lose("conversation that is left out, because its channel was deleted here", &source.name);
+            return Ok(None);
+        }
         let chosen = self.chosen.get(&source.id);
         let target = match current {
             Some(link) => self.known(source, link, chosen).await?,
@@ -162,12 +172,22 @@ impl<'a> Planner<'a> {
         if let Some(retention_us) = former.filter_map(|link| link.retention_us).min() {
             self.carry_retention(&mut target, retention_us);
         }
-        if current.is_none_or(|link| link.channel != target.channel) && !target.channel.is_private() {
+        if current.is_none_or(|link| link.channel != target.channel) && !target.channel.is_generated() {
             self.note_losses(&target).await?;
         }
         self.stop_webhooks(&mut target).await?;
         self.describe(source, &target);
         Ok(Some(target))
+    }
+
+    fn restriction(&self, channel: &ChannelName) -> Restriction {
+        self.restrictions.by_channel.get(channel).cloned().unwrap_or_default()
+    }
+
+    /// An import restores an empty channel that was removed, unless that one was made private.
+    fn is_deleted(&self, link: &ImportLink) -> bool {
+        let restriction = self.restriction(&link.channel);
+        restriction.deletion.is_some() || (restriction.is_private && link.is_removed)
     }
 
     /// The effects of a first import into a channel that exists.
@@ -191,7 +211,7 @@ impl<'a> Planner<'a> {
     }
 
     async fn stop_webhooks(&mut self, target: &mut Target) -> Result<(), CommandError> {
-        for old in target.former.iter().filter(|old| target.channel.is_private() && !old.is_private()) {
+        for old in target.former.iter().filter(|old| target.channel.is_generated() && !old.is_generated()) {
             let ids = Vec::from_iter(self.cluster.webhooks(old).await?.iter().map(ToString::to_string));
             if !ids.is_empty() {
                 let note =
@@ -206,7 +226,7 @@ impl<'a> Planner<'a> {
     /// A public target may have messages of its own, which the period would remove. So the operator decides there.
     fn carry_retention(&mut self, target: &mut Target, retention_us: u64) {
         let channel = &target.channel;
-        if channel.is_private() {
+        if channel.is_generated() {
             target.retention_us = Some(retention_us);
         } else {
             let note = format!("The messages that move to #{channel} leave their retention period behind");
@@ -228,14 +248,15 @@ impl<'a> Planner<'a> {
         let channel = &link.channel;
         let age = self.age(link);
         let members = self.cluster.members(channel, false).await?;
-        let becomes_public = source.is_opened && channel.is_private();
+        let becomes_public = source.is_opened && channel.is_generated();
         let (must_move, may_move) = if becomes_public || chosen.is_some_and(|chosen| chosen != channel) {
-            (true, !channel.is_private() || age.is_ge())
+            (true, !channel.is_generated() || age.is_ge())
         } else if channel.is_direct() {
             let gains = !without(&source.origin.members, &members).is_empty();
             (age.is_ge() && members != source.origin.members, age.is_gt() || !gains)
         } else {
-            (source.kind != Kind::Public && !channel.is_private(), age.is_ge())
+            let is_private = channel.is_generated() || self.restriction(channel).is_private;
+            (source.kind != Kind::Public && !is_private, age.is_ge())
         };
         if must_move && !may_move {
             let reason = format!("conversation that is left out, because its readers differ: {ORDER_UNKNOWN}");
@@ -245,7 +266,7 @@ impl<'a> Planner<'a> {
         if must_move {
             return Ok(Some(self.new_target(source, chosen).await?));
         }
-        if source.kind == Kind::Public && channel.is_private() && age.is_ge() {
+        if source.kind == Kind::Public && channel.is_generated() && age.is_ge() {
             let name = &source.name;
             let program = self.report.program;
             let note = format!(
@@ -268,13 +289,13 @@ impl<'a> Planner<'a> {
         let wanted = &source.origin.members;
         let listed = self.cluster.members(&channel, true).await?;
         // Before cluster version 10, nothing recorded which members came from the source.
-        let from_source = if link.progress.is_none() && channel.is_private() { members } else { &listed };
+        let from_source = if link.progress.is_none() && channel.is_generated() { members } else { &listed };
         let mut joining = without(wanted, &listed);
         let mut leaving = without(from_source, wanted);
         if age.is_lt() || !source.lists_members {
             (joining, leaving) = (Vec::new(), Vec::new());
         }
-        if channel.is_private() {
+        if channel.is_generated() {
             let title = &source.title;
             let new = without(&joining, members);
             if age.is_eq() && !new.is_empty() {
@@ -337,9 +358,10 @@ impl<'a> Planner<'a> {
         Ok(has_other)
     }
 
-    /// Takes a name for this import. False if the conversation has a source or messages, or if a rename has taken it.
+    /// Takes a name for this import. False if the conversation has a source, messages or a restriction, or if a rename has taken it.
     async fn take(&mut self, name: &ChannelName) -> Result<bool, CommandError> {
         Ok(self.used.insert(name.clone())
+            && self.restriction(name).is_open()
             && !self.cluster.is_further_name(name).await?
             && !self.cluster.has_messages(name).await?)
     }
@@ -358,8 +380,8 @@ impl<'a> Planner<'a> {
 
     fn describe(&mut self, source: &Source, Target { channel, former, to_archive, .. }: &Target) {
         self.report.channels += 1;
-        self.report.private += u64::from(channel.is_private());
-        let name = match channel.is_private() {
+        self.report.private += u64::from(channel.is_generated());
+        let name = match channel.is_generated() {
             true => format!("the private channel \"{}\"", source.title),
             false => format!("#{channel}"),
         };
@@ -369,9 +391,9 @@ impl<'a> Planner<'a> {
             self.report.renamed.insert(source.name.clone(), name.clone());
         }
         for old in former {
-            self.report.changes.push(match old.is_private() && channel.is_private() {
+            self.report.changes.push(match old.is_generated() && channel.is_generated() {
                 true => format!("the imported messages of {} move to a conversation of these members", source.title),
-                false if old.is_private() => format!("the imported messages of {} move to {name}", source.title),
+                false if old.is_generated() => format!("the imported messages of {} move to {name}", source.title),
                 false if to_archive.contains(old) => format!("the imported messages of #{old} move to {name}"),
                 false => format!(
                     "the imported messages of #{old} move to {name}; webhooks and bots of #{old} still post in public"

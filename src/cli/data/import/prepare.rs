@@ -36,7 +36,7 @@ async fn recognize(
     let links = cluster.links().await?;
     let report = &export.state().report;
     let own = links.iter().filter(|link| !report.program.has_ids() && split(&link.source).0 == report.workspace);
-    let private = Vec::from_iter(own.clone().filter(|link| link.channel.is_private() && link.is_current));
+    let private = Vec::from_iter(own.clone().filter(|link| link.channel.is_generated() && link.is_current));
     let read = async |link: &ImportLink| cluster.imported(&link.channel).await.map(|all| (link.source.clone(), all));
 
     // During a move, two conversations have the messages of one source.
@@ -212,7 +212,7 @@ fn chosen_channels(
             return Err(wrong(&format!("the first name must be {}", program.channel_rule())));
         };
         let channel = ChannelName::new(ours).map_err(|invalid| wrong(&invalid.reason))?;
-        if channel.is_private() || chosen.values().any(|other| *other == channel) {
+        if channel.is_generated() || chosen.values().any(|other| *other == channel) {
             return Err(wrong("the second name must be a public channel that takes no other channel of the archive"));
         }
         chosen.insert(id.clone(), channel);
@@ -224,7 +224,7 @@ fn chosen_channels(
 fn note_missing(state: &mut State, links: &[&ImportLink], sources: &[Source]) {
     let program = state.report.program;
     let listed: BTreeSet<_> = sources.iter().map(|source| &source.origin.source).collect();
-    let public = links.iter().filter(|link| link.is_current && !link.is_removed && !link.channel.is_private());
+    let public = links.iter().filter(|link| link.is_current && !link.is_removed && !link.channel.is_generated());
     for ImportLink { channel, .. } in public.filter(|link| !listed.contains(&link.source)) {
         let note =
             format!("#{channel} is not in this archive, and stays public. It may be private or deleted at {program}");

@@ -36,7 +36,7 @@ pub async fn check(
         }
         for link in links.iter().filter(|link| sources.iter().all(|source| source.origin.source != link.source)) {
             let channel = &link.channel;
-            if channel.is_private() && cluster.members(channel, true).await?.contains(&old) {
+            if channel.is_generated() && cluster.members(channel, true).await?.contains(&old) {
                 let note = format!("@{old} stays a member of {channel}, which is not in this archive");
                 state.report.notes.push(format!("{note}. Import an archive that has it with --newest"));
             }

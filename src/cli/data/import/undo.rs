@@ -154,7 +154,7 @@ pub fn undo(Undo { import, dry_run, confirmation, common: List { config, json } 
             // A conversation with messages keeps its source, so that the next import finds it again.
             if (!held.is_empty() || run.has(link, linked_at(link))) && !cluster.has_messages(&link.channel).await? {
                 // Under a new name, the next import would forget the privacy, the removed members and the deletions.
-                let keeps_source = link.channel.is_private() || !cluster.gone(&link.channel).await?.is_empty();
+                let keeps_source = link.channel.is_generated() || !cluster.gone(&link.channel).await?.is_empty();
                 cluster.write(ReleaseImport { channel: link.channel.clone(), keeps_source }).await?;
             }
             phase.advance(1);

@@ -120,7 +120,7 @@ impl<'c> Writer<'c> {
     /// may lack some of them.
     pub async fn move_messages(&self, from: &ChannelName, to: &ChannelName) -> Result<(), CommandError> {
         let held = self.cluster.held(from).await?;
-        let name = if from.is_private() { "a private conversation".to_owned() } else { format!("#{from}") };
+        let name = if from.is_generated() { "a private conversation".to_owned() } else { format!("#{from}") };
         let phase =
             Phase::of(format!("moving the messages of {name}, whose readers see them until the end"), held.len());
         let mut rest = held.as_slice();

@@ -254,7 +254,7 @@ impl Session {
                 }
                 format!("id {}", number_of(&mut self.ids, text))
             }
-            _ if ChannelName::new(&text).is_ok_and(|name| name.is_private()) => {
+            _ if ChannelName::new(&text).is_ok_and(|name| name.is_generated()) => {
                 format!("conversation {}", number_of(&mut self.conversations, text))
             }
             _ if is_time => "a time".to_owned(),

@@ -46,7 +46,9 @@ impl Operation for SetChannelAttribute {
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
         conversations::require_changeable(store, &self.channel, user)?;
-        require(!matches!(*self.attribute, ChannelAttribute::BookmarkedAt(_)), Refusal::TokenTooWeak)?;
+        let is_derived =
+            matches!(*self.attribute, ChannelAttribute::BookmarkedAt(_) | ChannelAttribute::MadePrivate(_));
+        require(!is_derived, Refusal::TokenTooWeak)?;
         if let ChannelAttribute::Name(Some(name)) = &*self.attribute {
             renames::require_free(store, name, &self.channel)?;
         }

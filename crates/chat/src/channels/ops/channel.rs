@@ -8,6 +8,7 @@ use crate::request::operation::{Done, Operation, Validated, channel_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::reach;
 use crate::request::reach::Reader;
+use crate::request::restrictions;
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
@@ -35,6 +36,14 @@ impl CreateChannel {
     fn check_reach(&self, store: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
         require(reach::of(store, user)? == Reach::Team, PeopleRefusal::Restricted.into())
     }
+
+    fn check_name(&self, store: &Overlay<'_>) -> Result<(), Failure> {
+        let key = renames::key_of(store, &self.channel)?;
+        // This refusal must not tell the key behind a further name.
+        require(!restrictions::of(store, &key)?.is_private, Refusal::NameTaken(self.channel.clone()))?;
+        channels::require_free_key(store, &key)?;
+        renames::require_key(store, &self.channel)
+    }
 }
 
 impl Operation for CreateChannel {
@@ -55,13 +64,13 @@ impl Operation for CreateChannel {
     }
 
     fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
-        renames::require_key(store, &self.channel)?;
+        self.check_name(store)?;
         let channel = self.channel.clone();
-        if channel.is_private() { Err(Refusal::ChannelNotFound(channel).into()) } else { Ok(channel) }
+        if channel.is_generated() { Err(Refusal::ChannelNotFound(channel).into()) } else { Ok(channel) }
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<WrittenChannel, Failure> {
-        renames::require_key(context.store, &self.channel)?;
+        self.check_name(context.store)?;
         let (channel, created) = channels::find_or_create(context, &self.channel, context.user)?;
         if created {
             context.emit(Change::ChannelCreated { channel: self.channel.clone() });
@@ -109,9 +118,9 @@ impl OpenConversation {
         Ok(())
     }
 
-    fn check_grant(&self, _: &Overlay<'_>, reader: Reader<'_>) -> Result<(), Failure> {
+    fn check_grant(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<(), Failure> {
         require(self.channel.is_direct(), Refusal::TokenTooWeak)?;
-        require(reader.is_granted(&self.channel), Refusal::ChannelNotFound(self.channel.clone()))
+        require(reader.is_granted(store, &self.channel)?, Refusal::ChannelNotFound(self.channel.clone()))
     }
 }
 
@@ -141,8 +150,8 @@ impl Operation for OpenConversation {
         for member in members {
             accounts::require_active(store, member)?;
         }
-        let is_new = channels::find(store, &channel)?.is_none();
-        let fits = channel.is_private()
+        let is_new = channels::find_including_deleted(store, &channel)?.is_none();
+        let fits = channel.is_generated()
             && members.contains(user)
             && members.is_sorted_by(|one, next| one < next)
             && if channel.is_direct() { members.len() <= DIRECT_MEMBERS_MAX } else { is_new };
@@ -242,7 +251,7 @@ impl Operation for ChangeChannel {
             ChannelChange::Title(title) => {
                 let lower = |title: &Option<Label>| title.as_ref().map(|title| title.as_str().to_lowercase());
                 if !context.replays(OldRule::NoNameTimes)
-                    && self.channel.is_private()
+                    && self.channel.is_generated()
                     && lower(title) != lower(&details.title)
                 {
                     let mut attributes = conversations::attributes(context.store, &self.channel)?;

@@ -7,6 +7,7 @@ use crate::request::operation::{Done, Operation, Validated, channel_request};
 use crate::request::policy::require_no_guest;
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::reach;
+use crate::request::restrictions;
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
@@ -37,7 +38,7 @@ impl AddMember {
         require_no_guest(store, user)?;
 
         // The members of a private channel decide who reads it. For a public one, that is the admins' decision.
-        let needs_admin = !self.channel.is_private() && reach::is_guest(store, &self.member)?;
+        let needs_admin = reach::is_guest(store, &self.member)? && !restrictions::is_private(store, &self.channel)?;
         require(!needs_admin || accounts::is_admin(store, user)?, Refusal::AdminNeeded)
     }
 }
@@ -63,7 +64,7 @@ impl Operation for AddMember {
         conversations::require_visible(store, &self.channel, user)?;
         require(!self.channel.is_direct(), Refusal::MembersFixed)?;
         let Self { channel, member } = self;
-        let may_add = (member == user && !channel.is_private())
+        let may_add = (member == user && !restrictions::is_private(store, channel)?)
             || (conversations::is_member(store, channel, user)? && accounts::find_active(store, member)?.is_some());
         // A caller who may not add others gets this refusal, too.
         require(may_add, Refusal::UserNotFound(member.clone()))?;
@@ -162,7 +163,7 @@ impl Operation for RemoveMember {
 
     fn validate_in(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Validated {
         let channel = self.validate(store, user)?;
-        let needs_admin = !Feature::CreatorsRemove.is_in(version) && !channel.is_private() && self.member != *user;
+        let needs_admin = !Feature::CreatorsRemove.is_in(version) && !channel.is_generated() && self.member != *user;
         require(!needs_admin || accounts::is_admin(store, user)?, Refusal::AdminNeeded)?;
         Ok(channel)
     }
@@ -218,8 +219,8 @@ pub(crate) fn dismiss(context: &mut Context<'_, '_, '_>, channel: &ChannelName, 
     if conversations::is_member(context.store, channel, member)? {
         memberships::remove_member(context.store, channel, member)?;
         context.emit(Change::MemberRemoved { channel: channel.clone(), member: member.clone() });
-        if reach::of(context.store, member)? != Reach::Team {
-            // A stream that is behind would otherwise show later edits of this public channel.
+        if reach::of(context.store, member)? != Reach::Team || restrictions::of(context.store, channel)?.is_private {
+            // A stream that is behind would otherwise show later edits. Only the events of a generated key hide them.
             context.emit_rights_of(member);
         }
     }

@@ -63,10 +63,14 @@ impl Operation for BeginImport {
             accounts::require_known(store, member)?;
         }
         if let Some(known) = store.read(&keys::import_of(&self.origin.source))? {
+            if channels::find(store, &known)?.is_none() {
+                channels::require_free_key(store, &known)?;
+            }
             return Ok(known);
         }
         let channel = self.channel.clone();
-        require(!channel.is_private() || accounts::is_closed(store)?, Refusal::ClusterOpen)?;
+        channels::require_free_key(store, &channel)?;
+        require(!channel.is_generated() || accounts::is_closed(store)?, Refusal::ClusterOpen)?;
         let is_used = channels::find(store, &channel)?.is_some() && blocks::ever_had_messages(store.kv(), &channel)?;
         let is_taken = is_used || store.has(&keys::origin(&channel))? || renames::key_of(store, &channel)? != channel;
         if is_taken { Err(Refusal::ChannelTaken(channel).into()) } else { Ok(channel) }
@@ -93,7 +97,7 @@ impl Operation for BeginImport {
         conversations::reset_details(context.store, channel, origin.details.clone())?;
         origin.members.iter().try_for_each(|member| memberships::add_member(context.store, channel, member))?;
         let channel = channel.clone();
-        context.emit(match channel.is_private() {
+        context.emit(match channel.is_generated() {
             true => Change::ConversationOpened { channel, members: origin.members.clone() },
             false => Change::ChannelCreated { channel },
         });

@@ -12,6 +12,7 @@ use crate::mail::addresses;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
+use crate::request::restrictions;
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
@@ -229,9 +230,12 @@ impl Operation for ImportConversation {
 
     fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
         let Self { channel, change } = self;
-        require(!channel.is_private() || accounts::is_closed(store)?, Refusal::ClusterOpen)?;
+        require(!channel.is_generated() || accounts::is_closed(store)?, Refusal::ClusterOpen)?;
         require(renames::key_of(store, channel)? == *channel, Refusal::ChannelTaken(channel.clone()))?;
         let source = store.read::<Label>(&keys::origin(channel))?;
+        if source.is_none() || channels::find(store, channel)?.is_none() {
+            channels::require_free_key(store, channel)?;
+        }
         require(source.is_none_or(|source| source == change.origin.source), Refusal::ChannelTaken(channel.clone()))?;
         require(!channel.is_direct() || change.leaving.is_empty(), Refusal::MembersFixed)?;
         self.joining().try_for_each(|member| accounts::require_known(store, member).map(drop))?;
@@ -241,7 +245,7 @@ impl Operation for ImportConversation {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let channel = &self.validate(context.store, context.user)?;
         let is_created = self.link(context)?;
-        let is_opened = is_created && channel.is_private();
+        let is_opened = is_created && channel.is_generated();
         if is_opened {
             let members = self.joining().cloned().collect();
             context.emit(Change::ConversationOpened { channel: channel.clone(), members });
@@ -255,9 +259,12 @@ impl Operation for ImportConversation {
                 context.emit(Change::MemberRemoved { channel: channel.clone(), member: member.clone() });
             }
         }
+
+        // At the source, anybody may still join a channel that was made private here.
+        let is_closed_to_source = restrictions::of(context.store, channel)?.is_private;
         for member in self.joining() {
             context.store.put(records::listed(channel, member), Vec::new());
-            if !conversations::is_member(context.store, channel, member)? {
+            if !is_closed_to_source && !conversations::is_member(context.store, channel, member)? {
                 memberships::add_member(context.store, channel, member)?;
                 if !is_opened {
                     context.emit(Change::MemberAdded { channel: channel.clone(), member: member.clone() });

@@ -6,6 +6,7 @@ use crate::request::context::Context;
 use crate::request::operation::{Operation, Validated, channel_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::reach;
+use crate::request::restrictions;
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
@@ -39,11 +40,11 @@ pub struct Post {
 impl Post {
     /// Returns whether the post is allowed regardless of memberships and roles, which may change.
     fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<bool, Failure> {
-        let is_in_reach = !self.channel.is_private() && reach::of(store, user)? == Reach::Team;
+        let is_in_reach = !self.channel.is_generated()
+            && reach::of(store, user)? == Reach::Team
+            && restrictions::of(store, &self.channel)?.is_open();
         // A public channel need not exist if the post creates it.
-        if self.create_channel && is_in_reach {
-            renames::require_key(store, &self.channel)?;
-        } else {
+        if !(self.create_channel && is_in_reach && renames::key_of(store, &self.channel)? == self.channel) {
             conversations::require_visible(store, &self.channel, user)?;
         }
         conversations::require_unarchived(store, &self.channel)?;
@@ -90,7 +91,7 @@ impl Operation for Post {
         let mut is_first = false;
         if !context.hints.allows_post(channel, context.user) {
             let is_open_to_all = self.check(context.store, context.user)?;
-            if *create_channel && !channel.is_private() {
+            if *create_channel && !channel.is_generated() {
                 let (_, created) = channels::find_or_create(context, channel, context.user)?;
                 is_first = created && !context.replays(OldRule::NoFirstMessages);
             }

@@ -74,6 +74,7 @@ fn remedy(change: &AccountChange) -> Remedy<'_> {
         | Change::FileRemoved { .. }
         | Change::Admitted { .. }
         | Change::RetentionSet { .. }
+        | Change::Channel { .. }
         | Change::AppRemoved { .. }
         | Change::WebhookSecretSet { .. }
         | Change::Reported(_) => Remedy::Review,

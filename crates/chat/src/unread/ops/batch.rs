@@ -118,7 +118,7 @@ impl Operation for StorePositions {
             for (PositionMove { channel, .. }, place) in own.iter().zip(&mut places) {
                 let refusal = match &granted {
                     Err(refusal) => refusal.clone(),
-                    Ok(Some(granted)) if !granted.covers(&renames::key_of(store, channel)?) => {
+                    Ok(Some(granted)) if !granted.covers(store, &renames::key_of(store, channel)?)? => {
                         Refusal::ChannelNotFound(channel.clone())
                     }
                     Ok(_) => continue,

@@ -206,7 +206,7 @@ fn a_usual_position_costs_one_uncached_lookup_and_no_scan() {
 
     let by = (&operator, Timestamp(newest.0 + 1));
     Applier::new(newest, 12).apply(&mut Overlay::new(&kv), &mut Hints::default(), by, &action).expect("applies");
-    assert_eq!(kv.take(), [6, 1]);
+    assert_eq!(kv.take(), [7, 1]);
 
     let mut subjects = Subjects::of(&kv);
     let first = subjects.read(&event);

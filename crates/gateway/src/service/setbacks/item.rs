@@ -44,7 +44,9 @@ impl fmt::Display for Item {
         match self {
             Self::Timer { user: Some(user), .. } => write!(f, "a reminder or a scheduled message of {user}"),
             Self::Timer { user: None, .. } => f.write_str("the end of a streamed message"),
-            Self::Expiry { channel } if channel.is_private() => f.write_str("the retention of a private conversation"),
+            Self::Expiry { channel } if channel.is_generated() => {
+                f.write_str("the retention of a private conversation")
+            }
             Self::Expiry { channel } => write!(f, "the retention of #{channel}"),
             Self::LinkMail { user, .. } => write!(f, "a mail with a link for {user}"),
             Self::Post { author, .. } => write!(f, "the keywords or the link preview of a post by {author}"),

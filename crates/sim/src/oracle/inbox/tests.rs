@@ -68,12 +68,12 @@ impl History {
             let targets =
                 Targets { channel: channel.clone(), message: &message, channel_of: &channel_of, file: &|_| None };
             match rng.u8(0..20) {
-                0 if !channel.is_private() => (user.clone(), AddMember { channel, member: user }.into()),
+                0 if !channel.is_generated() => (user.clone(), AddMember { channel, member: user }.into()),
                 _ => (user, targets.draw(rng)?),
             }
         };
         // The model has no removed private channels.
-        if matches!(&action, Action::RemoveChannel(removed) if removed.channel.is_private()) {
+        if matches!(&action, Action::RemoveChannel(removed) if removed.channel.is_generated()) {
             return None;
         }
         let store = Overlay::new(&self.disk);

@@ -6,7 +6,7 @@ use crate::methods::assistant;
 use crate::methods::refused::SlackError;
 use crate::methods::{envelopes, events};
 use lockstep_chat::events::ACCOUNTS;
-use lockstep_chat::{ChannelName, Reach, ReadAccess, ReadApps, ReadJobs, ReadJoinTimes};
+use lockstep_chat::{ChannelName, Reach, ReadAccess, ReadApps, ReadJobs, ReadJoinTimes, Restrictions};
 use lockstep_gateway::job::due_event;
 use lockstep_gateway::service::setbacks::Item;
 use lockstep_gateway::state::ClientApi;
@@ -16,6 +16,7 @@ use lockstep_protocol::walls::Panicked;
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
+use std::sync::Arc;
 use std::time::Duration;
 
 const PRIMARY_POLL: Duration = Duration::from_millis(25);
@@ -26,12 +27,13 @@ const APP_POLL: Duration = Duration::from_millis(500);
 pub(super) struct JoinTimes {
     /// Whether public channels need one, too.
     is_limited: bool,
+    restrictions: Arc<Restrictions>,
     since: BTreeMap<ChannelName, Timestamp>,
 }
 
 impl JoinTimes {
     fn is_open(&self, channel: &ChannelName) -> bool {
-        !channel.is_private() && (!self.is_limited || *channel == *ACCOUNTS)
+        !channel.is_generated() && (!self.is_limited || *channel == *ACCOUNTS)
     }
 }
 
@@ -84,10 +86,15 @@ impl<'a> Listener<'a> {
         let user = self.app.name();
         let mut times = JoinTimes::default();
         let all = || changes.iter().map(|change| change.event.change.channel());
-        if all().any(|channel| !channel.is_private() && *channel != *ACCOUNTS) {
+        if all().any(|channel| !channel.is_direct() && *channel != *ACCOUNTS) {
+            times.restrictions = self.api.service.read_restrictions(Index::default()).await?;
+        }
+        if all().any(|channel| !channel.is_generated() && *channel != *ACCOUNTS) {
             times.is_limited = read_as(self.api, user, ReadAccess).await?.reach() != Reach::Team;
         }
-        let channels = BTreeSet::from_iter(all().filter(|channel| !times.is_open(channel)).cloned());
+        let needs_time =
+            |channel: &&ChannelName| !times.is_open(channel) || times.restrictions.by_channel.contains_key(channel);
+        let channels = BTreeSet::from_iter(all().filter(needs_time).cloned());
         if !channels.is_empty() {
             times.since = read_as(self.api, user, ReadJoinTimes { user: user.clone(), channels }).await?;
         }
@@ -99,7 +106,8 @@ impl<'a> Listener<'a> {
         let event = &change.event;
         let channel = change.event.change.channel();
         let is_own_removal = matches!(&event.change, Change::MemberRemoved { member, .. } if member == self.app.name());
-        let may_read = joined.is_open(channel) || joined.since.get(channel).is_some_and(|since| *since <= event.at);
+        let is_member = joined.since.get(channel).is_some_and(|since| *since <= event.at);
+        let may_read = (is_member || joined.is_open(channel)) && joined.restrictions.allow_event(event, is_member);
         let wants_any = self.app.settings.events.as_ref().is_none_or(|all| !all.is_empty());
         wants_any && (may_read || is_own_removal)
     }

@@ -13,7 +13,7 @@ use lockstep_chat::{ChannelName, CheckWriter, Proof, ReadChannel, Refusal, Text,
 use lockstep_gateway::auth::seals::Sealed;
 use lockstep_gateway::endpoint::route::{Foreign, ForeignRequest, Handler};
 use lockstep_gateway::endpoint::{Rights, Route, Spec};
-use lockstep_gateway::error::ApiError;
+use lockstep_gateway::error::{ApiError, ServiceError};
 use lockstep_gateway::http::caller;
 use lockstep_gateway::limits::key::ClientKey;
 use lockstep_gateway::service::Caller;
@@ -43,11 +43,12 @@ impl Place {
     pub(super) async fn describe(&self, api: &ClientApi) -> Result<Value, ApiError> {
         let name = match &self.channel {
             channel if channel.is_direct() => "directmessage".to_owned(),
-            channel if channel.is_private() => "privategroup".to_owned(),
-            channel => {
-                let found = api.service.read_as_operator(ReadChannel { channel: channel.clone() }).await?;
-                found.attributes.name.as_ref().unwrap_or(channel).to_string()
-            }
+            channel if channel.is_generated() => "privategroup".to_owned(),
+            channel => match api.service.read_as_operator(ReadChannel { channel: channel.clone() }).await {
+                // The operator sees only public channels.
+                Err(ServiceError::Operation(OperationError::ChannelNotFound { .. })) => "privategroup".to_owned(),
+                found => found?.attributes.name.as_ref().unwrap_or(channel).to_string(),
+            },
         };
         Ok(json!({ "id": slack::channel_id(&self.channel), "name": name }))
     }

@@ -129,7 +129,7 @@ impl Delivery<'_> {
         let Content { text, extras } = Content::of(&Parameters(fields))?;
         let reply = thread.map(|to| PostPart::Reply { to, is_shown: false });
         let with = extras.map(PostPart::Extras).into_iter().chain(reply).collect();
-        let post = Post { channel: self.channel.clone(), text, create_channel: !self.channel.is_private() }.into();
+        let post = Post { channel: self.channel.clone(), text, create_channel: !self.channel.is_generated() }.into();
 
         let digest = if thread.is_some() { !self.digest } else { self.digest };
         let delivery = HostDelivery { webhook: self.token.id, digest, card }.into();

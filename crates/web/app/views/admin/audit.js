@@ -51,7 +51,10 @@ const KINDS = [
     t("Sources"),
     "alert_source_added,alert_source_changed,alert_source_secret_replaced,alert_source_paused,alert_source_resumed,alert_source_removed",
   ],
-  [t("Deletions"), "message_deleted,file_removed,retention_set,erase_started,user_erase_started"],
+  [
+    t("Deletions"),
+    "message_deleted,file_removed,channel_deleted,channel_restored,channel_erased,retention_set,erase_started,user_erase_started",
+  ],
   [
     t("Settings and machines"),
     "setting_changed,risk_accepted,risk_reopened,sso_set,sso_removed,join_code_created,join_code_used,join_codes_ended",

@@ -1,4 +1,4 @@
-// The tab with the public channels. An admin makes them read-only here, or archives them.
+// The tab with the public channels. An admin makes them read-only or private here, and archives or deletes them.
 
 import { getOrNull } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
@@ -8,7 +8,7 @@ import { plural, showNumber, t } from "../../lib/language.js";
 import { showDay } from "../../lib/time.js";
 import { channel, labelOf, searchChannels } from "../../store/channels.js";
 import { channelPath } from "../../store/router.js";
-import { changeChannel, setArchived } from "../channels/actions.js";
+import { changeChannel, deleteChannel, makePrivate, setArchived } from "../channels/actions.js";
 import { openCreateChannel } from "../channels/create.js";
 import { openDetails } from "../channels/details.js";
 import { channelLine } from "../channels/matches.js";
@@ -18,6 +18,8 @@ import { More, usePages } from "../ui/pages.js";
 import { Empty } from "../ui/screen.js";
 import { RowSwitch } from "../ui/setting.js";
 import { toast } from "../ui/toast.js";
+import { useWatch } from "../ui/watch.js";
+import { DeletedChannels } from "./deleted-channels.js";
 import { actionsCell, actionsColumn, AdminTable, column, wideColumn } from "./parts.js";
 /** @import { FoundChannel } from "../../api/types.js" */
 
@@ -52,6 +54,8 @@ function Row({ found: { name: key, member_count, details }, isDefault }) {
         { label: t("Members"), icon: "people", run: () => openDetails(key, "members") },
         "-",
         { label: archived ? t("Unarchive") : t("Archive"), icon: "archive", run: () => setArchived(key, !archived) },
+        { label: t("Make private"), icon: "lock", run: () => makePrivate(key) },
+        { label: t("Delete channel"), icon: "delete", run: () => deleteChannel(key) },
       ],
     });
   return h(
@@ -91,6 +95,7 @@ export function Channels() {
     );
     return { items: /** @type {FoundChannel[]} */ (channels), next };
   });
+  useWatch(({ type }) => type === "channel_removed" || type === "channel_changed", list.reload);
   const columns = [
     column(t("Name")),
     wideColumn(t("People"), "seen"),
@@ -115,5 +120,6 @@ export function Channels() {
     rows.length > 0 && h(AdminTable, { label: t("Channels"), columns }, rows),
     list.isEmpty && h(Empty, { icon: "hash", title: q ? t("No channel matches") : t("No channels yet") }),
     h(More, { list }),
+    h(DeletedChannels, { onRestored: list.reload }),
   ];
 }

@@ -7,7 +7,7 @@ import { icon } from "../../lib/icons.js";
 import { plural, t } from "../../lib/language.js";
 import { isSameDay, showClock, showDate, showDay, showWhole } from "../../lib/time.js";
 import { canDelete } from "../../store/actions.js";
-import { labelOf } from "../../store/channels.js";
+import { labelOf, lostChannels } from "../../store/channels.js";
 import { isJoined, needsMembership } from "../../store/joined.js";
 import { message as messageOf, peekMessage, reread } from "../../store/messages.js";
 import { needToo } from "../../store/named.js";
@@ -122,7 +122,10 @@ function linksOf({ id: own, text }) {
 /** The server refuses a message to those who may not read it, but the store may have it from before. @param {string} id */
 function readable(id) {
   const found = messageOf(id);
-  return found && !found.deleted_at && (!needsMembership(found.channel) || isJoined(found.channel)) ? found : undefined;
+  if (!found || found.deleted_at) return;
+  return isJoined(found.channel) || !(needsMembership(found.channel) || lostChannels.has(found.channel))
+    ? found
+    : undefined;
 }
 
 /** @param {{ id: string }} props */

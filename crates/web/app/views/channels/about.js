@@ -6,16 +6,16 @@ import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { plural, rich, t } from "../../lib/language.js";
 import { showDate } from "../../lib/time.js";
-import { channel, isPrivate } from "../../store/channels.js";
+import { channel, iconOf, isGenerated } from "../../store/channels.js";
 import { isJoined } from "../../store/joined.js";
 import { nameOf } from "../../store/people.js";
 import { channelPath } from "../../store/router.js";
 import { escape, typed } from "../../text/escape.js";
 import { Text } from "../text/text.js";
 import { copy, Field, Form } from "../ui/form.js";
-import { changeChannel, leaveChannel, setArchived } from "./actions.js";
+import { changeChannel, deleteChannel, leaveChannel, makePrivate, setArchived } from "./actions.js";
 import { channelName, withTitle } from "./names.js";
-import { mayChange, maySetTopic } from "./rights.js";
+import { mayChange, mayDelete, mayMakePrivate, maySetTopic } from "./rights.js";
 
 /** The channel's texts as the form shows them. @param {string} key @returns {Record<string, string>} */
 function textsOf(key) {
@@ -62,7 +62,7 @@ function Describe({ name: key, close }) {
   return h(
     Form,
     form,
-    isPrivate(key)
+    isGenerated(key)
       ? field(t("Name"), "title", {
         icon: "lock",
         required: true,
@@ -72,7 +72,7 @@ function Describe({ name: key, close }) {
         "div",
         { class: "halves" },
         field(t("Name"), "name", {
-          icon: "hash",
+          icon: iconOf(key),
           required: true,
           autocapitalize: "none",
           hint: changes.name === edits.name
@@ -103,7 +103,8 @@ function facts(key, hasTopic = true) {
   return h(
     "dl",
     null,
-    !isPrivate(key) && h("div", null, h("dt", { class: "label" }, t("Name")), h("dd", null, `#${current_name ?? key}`)),
+    !isGenerated(key) &&
+      h("div", null, h("dt", { class: "label" }, t("Name")), h("dd", null, `#${current_name ?? key}`)),
     hasTopic && fact(t("Topic"), topic),
     fact(t("Description"), purpose),
   );
@@ -157,6 +158,8 @@ export function About({ name: key, close }) {
           icon("archive"),
           archived ? t("Unarchive channel") : t("Archive channel"),
         ),
+      mayMakePrivate(key) && h("button", button(() => makePrivate(key)), icon("lock"), t("Make private")),
+      mayDelete(key) && h("button", button(() => deleteChannel(key)), icon("delete"), t("Delete channel")),
     ),
   ];
 }

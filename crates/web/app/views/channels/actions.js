@@ -1,4 +1,4 @@
-// Changes a channel, archives it and leaves it. A step that is hard to undo asks first.
+// Changes a channel, archives it, deletes it and leaves it. A step that is hard to undo asks first.
 
 import { channelApi, request } from "../../api/client.js";
 import { t } from "../../lib/language.js";
@@ -30,6 +30,41 @@ async function mayArchive(key) {
 /** Whether it was done. @param {string} key @param {boolean} archived */
 export const setArchived = async (key, archived) =>
   (!archived || await mayArchive(key)) && attempt(changeChannel(key, { archived }));
+
+/** Whether it was done. @param {string} key */
+export async function makePrivate(key) {
+  const isSure = await confirmed({
+    title: t("Make {channel} private?", { channel: labelOf(key) }),
+    text: t(
+      "Only its members will see the channel, with all its messages and files. Everybody else loses it at once, and so do apps that were not added. It cannot become public again.",
+    ),
+    action: t("Make private"),
+    danger: true,
+  });
+  return isSure && attempt(changeChannel(key, { private: true }));
+}
+
+/** Whether it was done. @param {string} key */
+export const restoreChannel = (key) => attempt(request("POST", `${channelApi(key)}/restore`));
+
+/** Whether it was done. @param {string} key */
+export async function deleteChannel(key) {
+  const channel = labelOf(key);
+  const text = t(
+    "The channel disappears for everybody, with all its messages and files. An admin can restore it for 30 days. After that it is erased for good.",
+  );
+  const isSure = await confirmed({
+    title: t("Delete {channel}?", { channel }),
+    text: [text, " ", await whatIsCutOff(key)],
+    action: t("Delete channel"),
+    danger: true,
+  });
+  if (!isSure || !await attempt(request("POST", `${channelApi(key)}/delete`))) return false;
+
+  if (openChannel() === key) go("/");
+  toast(t("{channel} is deleted.", { channel }), { undo: () => restoreChannel(key) });
+  return true;
+}
 
 /** Whether it was done. @param {string} key */
 export async function leaveChannel(key) {

@@ -3,7 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { plural } from "../../lib/language.js";
-import { channels, iconOf, isDirect, isPrivate, searchChannels, titleOf } from "../../store/channels.js";
+import { channels, iconOf, isDirect, isGenerated, isPrivate, searchChannels, titleOf } from "../../store/channels.js";
 import { fold } from "../../text/found.js";
 
 const MATCHES_MAX = 20;
@@ -27,7 +27,8 @@ export async function matchChannels(typed, signal) {
 /** The server finds only public channels, so the admin's private ones come from the store. @type {typeof matchChannels} */
 export async function matchWithPrivate(typed, signal) {
   const fits = (/** @type {string} */ key) =>
-    isPrivate(key) && !isDirect(key) && channels.peek(key)?.title && !channels.peek(key)?.archived &&
+    isPrivate(key) && !isDirect(key) && (channels.peek(key)?.title || !isGenerated(key)) &&
+    !channels.peek(key)?.archived &&
     fold(titleOf(key)).includes(fold(typed));
   const own = [...channels.keys()].filter(fits).map((value) => ({ value, content: [channelLine(value)] }));
   return [...await matchChannels(typed, signal), ...own];

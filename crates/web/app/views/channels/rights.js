@@ -1,7 +1,7 @@
 // The actions on a channel that the page offers to the user. The server has the last word.
 
 import { t } from "../../lib/language.js";
-import { channel, isDirect, partnersOf } from "../../store/channels.js";
+import { channel, isDirect, isPrivate, partnersOf } from "../../store/channels.js";
 import { isJoined } from "../../store/joined.js";
 import { nameOf, person } from "../../store/people.js";
 import { isAdmin, isGuest, isShared, me, session } from "../../store/session.js";
@@ -13,6 +13,12 @@ const isInCharge = (key) => isAdmin() || (!isGuest() && channel(key).created_by 
 
 /** The name, topic and description, and archiving. @param {string} key */
 export const mayChange = (key) => !isDirect(key) && (session.value?.cluster === "open" || isInCharge(key));
+
+/** @param {string} key */
+export const mayMakePrivate = (key) => isShared() && !isPrivate(key) && isInCharge(key);
+
+/** @param {string} key */
+export const mayDelete = (key) => isShared() && !isDirect(key) && isAdmin();
 
 /** @param {string} key */
 export const maySetTopic = (key) => mayChange(key) || (mayAddPeople(key) && !channel(key).read_only);

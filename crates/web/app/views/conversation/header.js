@@ -5,7 +5,7 @@ import { useEffect } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { plural, showNumber, t } from "../../lib/language.js";
 import { loadSheet } from "../../lib/lazy.js";
-import { channel, iconOf, isDirect, isPrivate, partnersOf, titleOf } from "../../store/channels.js";
+import { channel, iconOf, isDirect, isGenerated, partnersOf, titleOf } from "../../store/channels.js";
 import { absenceOf, person, recheckPerson } from "../../store/people.js";
 import { isShared } from "../../store/session.js";
 import { isActive } from "../../store/signals.js";
@@ -48,7 +48,7 @@ function Names({ channel: key }) {
   const partners = isDirect(key) ? partnersOf(key) : [];
   const sign = partners.length === 1 ? h(Face, { handle: partners[0], size: "xs" }) : icon(iconOf(key));
   // People type the name of a public channel, so it is shown if the title differs.
-  const address = !isPrivate(key) && titleOf(key) !== (name ?? key) && `#${name ?? key}`;
+  const address = !isGenerated(key) && titleOf(key) !== (name ?? key) && `#${name ?? key}`;
   const partner = partners.length === 1 && person(partners[0]);
   // No event tells that a person has joined, or was removed. An active one was not removed.
   const mayBeAbsent = partner && Boolean(absenceOf(partner) || !isActive(partner.handle));

@@ -3,7 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
-import { channels, isDirect, isPrivate, partnersOf, searchChannels, titleOf } from "../../store/channels.js";
+import { channels, isDirect, isGenerated, partnersOf, searchChannels, titleOf } from "../../store/channels.js";
 import { countIn } from "../../store/inbox.js";
 import { isJoined, joined, openConversation, setClosed } from "../../store/joined.js";
 import { absenceOf, people, searchPeople } from "../../store/people.js";
@@ -56,7 +56,7 @@ function conversation(key) {
     sign: signOf(key),
     title,
     note: handle || (archived ? t("Archived") : !isJoined(key) && t("Not joined")),
-    names: [title, current_name ?? "", ...partners, isPrivate(key) ? "" : key].filter(Boolean),
+    names: [title, current_name ?? "", ...partners, isGenerated(key) ? "" : key].filter(Boolean),
     count: countIn(key),
     channel: key,
     open() {

@@ -7,6 +7,7 @@ import {
   findChannel,
   iconOf,
   isDirect,
+  isGenerated,
   isPrivate,
   labelOf,
   partnersOf,
@@ -36,7 +37,7 @@ const QUERY_LENGTH_DEFAULT = 3;
 export const wordsOf = (text) => text?.type === "mrkdwn" ? h(Line, { text: markupOf(text) }) : plain(text);
 
 /** @param {string | undefined} key */
-export const conversationId = (key) => !key || isPrivate(key) ? key : slackId("C", key);
+export const conversationId = (key) => !key || isGenerated(key) ? key : slackId("C", key);
 
 /** @param {any} item */
 export const idOf = (item) => stringOf(item.value ?? item);
