@@ -50,13 +50,8 @@ pub(crate) fn find_including_deleted(store: &Overlay<'_>, name: &ChannelName) ->
 
 /// Refuses the key of a deleted channel, and that of one which was made private. Every operation that may create a channel
 /// must call this, unless it writes to an existing one.
-///
-/// The key of a private channel never becomes free. Webhooks, scheduled messages, imports and backups name a channel by its
-/// key, so they would carry private content into a later, public channel.
 pub(crate) fn require_free_key(store: &Overlay<'_>, key: &ChannelName) -> Result<(), Failure> {
-    let restriction = restrictions::of(store, key)?;
-    require(!restriction.is_private, Refusal::NameTaken(key.clone()))?;
-    require(restriction.unfinished_deletion().is_none(), Refusal::NameOfDeletedChannel(key.clone()))
+    Ok(restrictions::of(store, key)?.require_free(key)?)
 }
 
 pub(crate) fn require_known(store: &Overlay<'_>, name: &ChannelName) -> Result<Channel, Failure> {

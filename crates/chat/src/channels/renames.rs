@@ -17,7 +17,7 @@ use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 fn is_taken(store: &Overlay<'_>, key: &ChannelName) -> Result<bool> {
-    Ok(super::find_including_deleted(store, key)?.is_some() || restrictions::of(store, key)?.is_private)
+    Ok(super::find(store, key)?.is_some() || restrictions::of(store, key)?.require_free(key).is_err())
 }
 
 /// The key for which a further name stands. The names of a removed channel are free.

@@ -11,6 +11,7 @@ use crate::table::memo::{self, Fact};
 use crate::table::overlay::{Overlay, decode, encode};
 use crate::types::events::{ACCOUNTS, Change, Event};
 use crate::types::names::{ChannelName, UserName};
+use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -64,6 +65,21 @@ impl Restriction {
         self.deletion.as_ref().filter(|deletion| deletion.stage != DeletionStage::Erased)
     }
 
+    /// Refuses a new channel under this channel's key. The refusal repeats `name`, so it does not reveal the key behind a
+    /// further name.
+    ///
+    /// The key of a private channel never becomes free. Webhooks, scheduled messages, imports and backups name a channel by
+    /// its key, so they would carry private content into a later, public channel.
+    pub(crate) fn require_free(&self, name: &ChannelName) -> Result<(), Refusal> {
+        if self.is_private {
+            Err(Refusal::NameTaken(name.clone()))
+        } else if self.unfinished_deletion().is_some() {
+            Err(Refusal::NameOfDeletedChannel(name.clone()))
+        } else {
+            Ok(())
+        }
+    }
+
     pub(crate) fn is_restorable(&self) -> bool {
         self.deletion.as_ref().is_some_and(|deletion| deletion.stage == DeletionStage::Restorable)
     }
@@ -98,6 +114,11 @@ impl Restrictions {
     pub fn are_changed_by(&self, change: &Change) -> bool {
         let may_return = change.creates_channel() || matches!(change, Change::ConversationOpened { .. });
         change.takes_channel_away() || (may_return && self.by_channel.contains_key(change.channel()))
+    }
+
+    /// Whether only members see this conversation.
+    pub fn is_private(&self, channel: &ChannelName) -> bool {
+        channel.is_generated() || self.by_channel.get(channel).is_some_and(|own| own.is_private)
     }
 
     /// The channels that were made private and are not deleted, by key.

@@ -25,7 +25,8 @@ struct Held {
 pub(super) struct KnownRestrictions(Arc<Mutex<Held>>);
 
 impl ClientService {
-    pub(crate) fn known_restrictions(&self) -> Arc<Restrictions> {
+    /// At least as new as the events that the gateway has passed on.
+    pub fn known_restrictions(&self) -> Arc<Restrictions> {
         lock(&self.restrictions.0).restrictions.clone()
     }
 

@@ -79,7 +79,8 @@ pub async fn for_reader(api: &ClientApi, me: &UserName, feed_event: &FeedEvent) 
 
     let censored = without_hidden_source(api, &view, subject).await?;
     let channel = event.change.channel().clone();
-    let mut renderer = EventRenderer { view, event, described: subject.channel(), is_group: false };
+    let is_private = api.service.known_restrictions().is_private(&channel);
+    let mut renderer = EventRenderer { view, event, described: subject.channel(), is_private, is_group: false };
     if channel.is_direct() {
         let members = read_now(api, me, ReadMembers { channel: channel.clone(), limit: 2, after: None }).await?;
         renderer.is_group = members.is_some_and(|page| page.has_more);
@@ -128,6 +129,7 @@ struct EventRenderer<'a> {
     view: View<'a>,
     event: &'a Event,
     described: Option<DescribedChannel>,
+    is_private: bool,
     /// Marks a direct conversation with more than two members.
     is_group: bool,
 }
@@ -143,8 +145,7 @@ impl EventRenderer<'_> {
 
     /// Slack's `channel_type`.
     fn kind(&self) -> &'static str {
-        let channel = self.event.change.channel();
-        match (channel.is_direct(), channel.is_generated()) {
+        match (self.event.change.channel().is_direct(), self.is_private) {
             (true, _) if self.is_group => "mpim",
             (true, _) => "im",
             (false, true) => "group",

@@ -39,9 +39,7 @@ impl CreateChannel {
 
     fn check_name(&self, store: &Overlay<'_>) -> Result<(), Failure> {
         let key = renames::key_of(store, &self.channel)?;
-        // This refusal must not tell the key behind a further name.
-        require(!restrictions::of(store, &key)?.is_private, Refusal::NameTaken(self.channel.clone()))?;
-        channels::require_free_key(store, &key)?;
+        restrictions::of(store, &key)?.require_free(&self.channel)?;
         renames::require_key(store, &self.channel)
     }
 }

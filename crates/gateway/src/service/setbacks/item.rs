@@ -44,14 +44,23 @@ impl fmt::Display for Item {
         match self {
             Self::Timer { user: Some(user), .. } => write!(f, "a reminder or a scheduled message of {user}"),
             Self::Timer { user: None, .. } => f.write_str("the end of a streamed message"),
-            Self::Expiry { channel } if channel.is_generated() => {
-                f.write_str("the retention of a private conversation")
-            }
-            Self::Expiry { channel } => write!(f, "the retention of #{channel}"),
+            // Operators read this text, and any channel may have been made private by then.
+            Self::Expiry { .. } => f.write_str("the retention of a conversation"),
             Self::LinkMail { user, .. } => write!(f, "a mail with a link for {user}"),
             Self::Post { author, .. } => write!(f, "the keywords or the link preview of a post by {author}"),
             Self::AppEvent { app, event, .. } => write!(f, "the event {event} for the app {app}"),
             Self::Notification { job, receiver, .. } => write!(f, "a {} for {}", job.as_str(), receiver.user),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_item_does_not_name_its_channel() {
+        let item = Item::Expiry { channel: ChannelName::new("layoffs").expect("a name") };
+        assert_eq!(item.to_string(), "the retention of a conversation");
     }
 }
