@@ -50,7 +50,7 @@ pub use crate::reactions::{NAMES_BYTES_MAX, USERS_BYTES_MAX};
 pub use crate::reads::*;
 pub use crate::request::reach::Granted;
 pub use crate::request::restrictions::{Deletion, DeletionStage, Restriction, Restrictions};
-pub use crate::search::Term;
+pub use crate::search::{Term, Wording};
 pub use crate::sidebar::{Section, Sidebar};
 pub use crate::sign_in::confirmations::{Confirmation, RefreshToken};
 pub use crate::sign_in::factor::{Factor, FactorChange, FactorSecret};

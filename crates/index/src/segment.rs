@@ -5,7 +5,7 @@ use crate::fields::{ID, POSTED_AT, READERS, TERMS};
 use crate::union::Union;
 use lockstep_chat::Timestamp;
 use lockstep_chat::types::index::Rank;
-use lockstep_text::may_hide_words;
+use lockstep_text::{Stem, may_hide_words};
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -19,13 +19,25 @@ const WORDS_MIN: usize = 500;
 /// Only this many conditions are used, the rarest ones.
 const CONDITIONS_MAX: usize = 6;
 
-/// A message must have one of the terms, a word with one of the prefixes, or a word that may hold one of the parts.
+/// A message must have one of the terms, a word with one of the prefixes or stems, or a word that may hold one of the parts.
 #[derive(Default)]
 pub struct Condition<'c> {
     pub terms: BTreeSet<String>,
     pub prefixes: BTreeSet<&'c str>,
+    pub stems: Vec<&'c Stem>,
     /// These cost a walk through the whole dictionary.
     pub parts: Vec<&'c str>,
+}
+
+impl Condition<'_> {
+    /// A message meets the result if it meets either condition.
+    pub fn or(mut self, other: Self) -> Self {
+        self.terms.extend(other.terms);
+        self.prefixes.extend(other.prefixes);
+        self.stems.extend(other.stems);
+        self.parts.extend(other.parts);
+        self
+    }
 }
 
 /// The dictionary and the columns, in memory. Each search reads its lists of messages from the file.
@@ -63,20 +75,23 @@ impl Segment {
     /// `None` if the condition stands for too many words.
     fn look_up(
         &self,
-        Condition { terms, prefixes, parts }: &Condition<'_>,
+        Condition { terms, prefixes, stems, parts }: &Condition<'_>,
         words_left: &mut usize,
     ) -> Result<Option<Vec<TermInfo>>> {
-        let (dictionary, mut found) = (self.terms.terms(), Vec::new());
-        let mut take = |word: &TermInfo| {
+        let (dictionary, mut found, mut visited) = (self.terms.terms(), Vec::new(), 0);
+        let mut take = |word: Option<&TermInfo>| {
             *words_left = words_left.saturating_sub(1);
-            found.push(word.clone());
-            *words_left > 0 || found.len() <= WORDS_MIN
+            visited += 1;
+            found.extend(word.cloned());
+            *words_left > 0 || visited <= WORDS_MIN
         };
 
-        for prefix in prefixes {
+        let stems = stems.iter().map(|stem| (stem.prefix(), Some(*stem)));
+        for (prefix, stem) in prefixes.iter().map(|prefix| (*prefix, None)).chain(stems) {
             let mut words = dictionary.range().ge(prefix).lt([prefix.as_bytes(), &[u8::MAX]].concat()).into_stream()?;
             while words.advance() {
-                if !take(words.value()) {
+                let fits = stem.is_none_or(|stem| str::from_utf8(words.key()).is_ok_and(|word| stem.is_stem_of(word)));
+                if !take(fits.then(|| words.value())) {
                     return Ok(None);
                 }
             }
@@ -87,7 +102,7 @@ impl Segment {
             // Earlier terms begin with a sign or a digit.
             let mut words = dictionary.range().ge("a").into_stream()?;
             while words.advance() {
-                if str::from_utf8(words.key()).is_ok_and(may_hold) && !take(words.value()) {
+                if str::from_utf8(words.key()).is_ok_and(may_hold) && !take(Some(words.value())) {
                     return Ok(None);
                 }
             }

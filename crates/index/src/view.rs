@@ -6,7 +6,7 @@ use crate::names::Names;
 use crate::search::Search;
 use crate::segment::Condition;
 use lockstep_chat::types::index::{Coverage, Proposals, Rank, SearchIndex, Wish};
-use lockstep_text::{LooseWord, Token, tokens};
+use lockstep_text::{LooseWord, Pattern, Token, tokens};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -18,6 +18,8 @@ const WORDS_MAX: usize = 200_000;
 const READ_BYTES_MAX: u64 = 128 << 20;
 /// How many words of a search are looked for inside other words: the longest. The others are left to the store.
 const WALKS_MAX: usize = 3;
+/// One walk compares each word with at most this many spellings. A longer `OR` is left to the store.
+const PARTS_MAX: usize = 12;
 /// A search that has compared them with this many words opens no further segment.
 const WALKED_MAX: usize = 500_000;
 /// Further tokens of a search are left to the store.
@@ -69,6 +71,26 @@ impl View {
         all
     }
 
+    fn of_pattern<'w>(&self, pattern: &'w Pattern, wish: &Wish<'_>) -> Vec<Condition<'w>> {
+        match pattern {
+            Pattern::Phrase(words) => {
+                tokens(words).take(TOKENS_MAX).map(|token| self.of_tokens(&[token], wish)).collect()
+            }
+            Pattern::Loose(word) => self.of_loose(word, wish),
+            Pattern::Stem(stem) => vec![Condition { stems: vec![stem], ..Condition::default() }],
+        }
+    }
+
+    /// Each of several alternatives adds its last token to one condition. An alternative without tokens allows any message.
+    fn of_choices<'w>(&self, choices: &'w [Pattern], wish: &Wish<'_>) -> Vec<Condition<'w>> {
+        if let [pattern] = choices {
+            return self.of_pattern(pattern, wish);
+        }
+
+        let add = |all: Condition<'w>, pattern| Some(all.or(self.of_pattern(pattern, wish).pop()?));
+        Vec::from_iter(choices.iter().try_fold(Condition::default(), add).filter(|all| all.parts.len() <= PARTS_MAX))
+    }
+
     /// The cheapest come first, because one that no message meets saves the others.
     fn conditions<'w>(&self, wish: &'w Wish<'_>) -> Vec<Condition<'w>> {
         let filters = [
@@ -86,12 +108,11 @@ impl View {
             all.push(any_of(direct.chain([fields::mention(user.as_str())])));
         }
 
-        let (mut walked, others): (Vec<&LooseWord>, _) = wish.loose.iter().partition(|word| word.may_be_inside());
-        walked.sort_by_key(|word| Reverse(word.folded().len()));
+        let of_words = wish.wanted.iter().flat_map(|choices| self.of_choices(choices, wish));
+        let (others, mut walked): (Vec<_>, Vec<_>) = of_words.partition(|condition| condition.parts.is_empty());
+        walked.sort_by_key(|condition| Reverse(condition.parts.iter().map(|part| part.len()).min()));
         walked.truncate(WALKS_MAX);
-        let loose = others.into_iter().chain(walked).flat_map(|word| self.of_loose(word, wish));
-        let phrases = wish.phrases.iter().flat_map(|phrase| tokens(phrase)).map(|token| self.of_tokens(&[token], wish));
-        all.extend(phrases.chain(loose).take(TOKENS_MAX));
+        all.extend(others.into_iter().chain(walked).take(TOKENS_MAX));
         all
     }
 }

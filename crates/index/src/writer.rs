@@ -18,7 +18,7 @@ use tantivy::indexer::{IndexWriterOptions, LogMergePolicy, MergePolicy, NoMergeP
 use tantivy::{Index, IndexWriter};
 
 /// Another release may cut or fold texts differently. Raise the last number after such a change within a release.
-const FORMAT: &str = concat!(env!("CARGO_PKG_VERSION"), "/2");
+const FORMAT: &str = concat!(env!("CARGO_PKG_VERSION"), "/3");
 /// One step takes messages of this size. It bounds the memory, and the wait of a node that stops.
 const STEP_BYTES_MAX: usize = 12 << 20;
 /// The bytes that a message counts beside its text.

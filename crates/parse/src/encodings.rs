@@ -36,6 +36,11 @@ pub fn characters<'a>(body: &'a [u8], charset: Option<&str>) -> Result<Cow<'a, s
     }
 }
 
+/// Decodes the beginning of a file by its byte order mark, or else as UTF-8. Invalid bytes become U+FFFD.
+pub fn lossy(bytes: &[u8]) -> Cow<'_, str> {
+    UTF_8.decode(bytes).0
+}
+
 fn decoded<'a>(encoding: &'static Encoding, body: &'a [u8]) -> Result<Cow<'a, str>, Undecodable> {
     let text = encoding.decode_without_bom_handling_and_without_replacement(body);
     text.ok_or_else(|| Undecodable(format!("the body is not valid {}. Send UTF-8", encoding.name())))

@@ -1,11 +1,12 @@
-//! The syntax of a search: `deploy "out of memory" -staging from:ada in:general has:file after:2026-03-01`.
+//! The syntax of a search: `deploy OR release "out of memory" -staging from:ada in:general has:file after:2026-03-01`.
 //!
 //! Not here: what a word finds (`lockstep_chat::search`).
 
 use crate::{days, names};
 use jiff::tz::TimeZone;
-use lockstep_chat::{ChannelName, Invalid, Period, Term, Timestamp, UserName, fold};
+use lockstep_chat::{ChannelName, Invalid, Period, Term, Timestamp, UserName, Wording, fold};
 use lockstep_text::fold_but_umlauts;
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 /// The most words, phrases and conditions in one search.
@@ -20,6 +21,8 @@ pub enum Matching {
     Prefix,
     /// `Term::Loose`.
     Loose,
+    /// Like `Loose`, and also its grammatical forms in English and in this language.
+    Inflected(&'static str),
 }
 
 /// Resolves `from:me`, `in:@ada` and days.
@@ -140,7 +143,9 @@ fn word_or_flag(typed: &str, matching: Matching) -> Result<Term, Invalid> {
         }
         _ => match matching {
             Matching::Prefix => Term::Words(without_punctuation(&fold(typed)).into()),
-            Matching::Loose => Term::Loose(without_punctuation(&fold_but_umlauts(typed)).into()),
+            Matching::Loose | Matching::Inflected(_) => {
+                Term::Loose(without_punctuation(&fold_but_umlauts(typed)).into())
+            }
         },
     })
 }
@@ -171,6 +176,32 @@ fn period_of(typed: &str, zone: &TimeZone, now: Timestamp) -> Result<Option<Peri
     }))
 }
 
+/// The term for `one OR other`.
+fn either(one: Option<Term>, other: Option<Term>) -> Result<Term, Invalid> {
+    let [one, other] = [one, other].map(|term| term.as_ref().map(Term::wordings).unwrap_or_default());
+    if one.is_empty() || other.is_empty() {
+        return Err(Invalid::new("q", "has OR beside a filter; it can only stand between two words or phrases"));
+    }
+    Ok(Term::AnyOf([one, other].concat()))
+}
+
+/// Lets each loose word of a term also match its grammatical forms. Many teams write English beside their own language.
+fn with_forms(term: Term, language: &str) -> Term {
+    let languages = BTreeSet::from(["en", language]);
+    let mut wordings = term.wordings();
+    let words = wordings.iter().filter_map(|one| if let Wording::Loose(word) = one { Some(word) } else { None });
+    let forms = words.flat_map(|word| {
+        languages.iter().map(|language| Wording::FormOf { word: word.clone(), language: (*language).into() })
+    });
+
+    let forms = Vec::from_iter(forms.filter(|form| form.pattern().is_some()));
+    if forms.is_empty() {
+        return term;
+    }
+    wordings.extend(forms);
+    Term::AnyOf(wordings)
+}
+
 fn pieces<E: From<Invalid>>(
     typed: &str,
     searcher: &Searcher<'_, E>,
@@ -179,12 +210,22 @@ fn pieces<E: From<Invalid>>(
     let mut terms = Vec::new();
     let mut period = Period::default();
     let mut rest = typed;
+    let mut follows_or = false;
+    let mut follows_term = false;
     loop {
+        let is_first = rest.len() == typed.len();
         let is_word =
             |behind: &&str| may_exclude && behind.starts_with(|first: char| first.is_alphabetic() || is_quote(first));
         let excluded = rest.trim_start().strip_prefix('-').filter(is_word);
         let Some((piece, is_phrase, behind)) = next(excluded.unwrap_or(rest)) else { break };
         rest = behind;
+        // At either end of the search, OR is an ordinary word.
+        if piece == "OR" && !is_phrase && excluded.is_none() && !is_first && !rest.trim().is_empty() {
+            follows_or = true;
+            continue;
+        }
+
+        let count = terms.len();
         let days = if is_phrase { None } else { period_of(piece, searcher.zone, searcher.now)? };
         match (if is_phrase { Term::Words(fold(piece).into()) } else { term(piece, searcher)? }, days, excluded) {
             // An empty phrase would match every message. Folding also empties a lone accent.
@@ -199,6 +240,12 @@ fn pieces<E: From<Invalid>>(
             (_, Some(days), None) => period = period.within(days),
             (term, None, None) => terms.push(term),
         }
+        if std::mem::take(&mut follows_or) {
+            let other = terms.split_off(count).pop();
+            let one = if follows_term { terms.pop() } else { None };
+            terms.push(either(one, other)?);
+        }
+        follows_term = days.is_none();
     }
     Ok((terms, period))
 }
@@ -215,9 +262,15 @@ pub fn terms<E: From<Invalid>>(typed: &str, searcher: &Searcher<'_, E>) -> Resul
     if terms.iter().filter(|term| matches!(term, Term::In(_))).count() > 1 {
         return Err(Invalid::new("q", "names several channels with in:; name one, or none to search all").into());
     }
-    match terms.len() {
+    let count: usize = terms.iter().map(|term| term.wordings().len().max(1)).sum();
+    match count {
         0 if !has_days => Err(Invalid::new("q", "is missing: the words to look for, such as ?q=deploy").into()),
-        0..=TERMS_MAX => Ok((terms, period)),
+        0..=TERMS_MAX => match searcher.matching {
+            Matching::Prefix | Matching::Loose => Ok((terms, period)),
+            Matching::Inflected(language) => {
+                Ok((terms.into_iter().map(|term| with_forms(term, language)).collect(), period))
+            }
+        },
         _ => Err(Invalid::new("q", format!("has more than {TERMS_MAX} words; leave some out")).into()),
     }
 }
@@ -278,6 +331,35 @@ mod tests {
         let words = [Term::Loose("mu\u{308}ller".into()), Term::Words("bar".into()), Term::Without("ol".into())];
         assert_eq!(loose("Müller, \"Bär\" -Öl \u{308}"), words);
         assert_eq!(loose("during:lunch"), [Term::Loose("during:lunch".into())]);
+    }
+
+    #[test]
+    fn or_joins_the_words_and_phrases_beside_it() {
+        let words = |text: &str| Term::Words(text.into());
+        let any_of = |all: &[&str]| Term::AnyOf(all.iter().map(|one| Wording::Words((*one).into())).collect());
+        for (typed, expected) in [
+            ("a b OR \"c d\" OR e f", vec![words("a"), any_of(&["b", "c d", "e"]), words("f")]),
+            ("a or b", ["a", "or", "b"].map(words).to_vec()),
+            ("a \"OR\" b", ["a", "or", "b"].map(words).to_vec()),
+            (" OR portland OR ", ["or", "portland", "or"].map(words).to_vec()),
+        ] {
+            assert_eq!(terms(typed).expect("a search"), expected, "{typed}");
+        }
+
+        let long = "a OR ".repeat(TERMS_MAX) + "a";
+        for refused in
+            ["from:ada OR from:bob", "a OR -b", "a OR on:today", "has:file OR a", "a on:today OR b", long.as_str()]
+        {
+            assert!(terms(refused).is_err(), "{refused}");
+        }
+    }
+
+    #[test]
+    fn a_loose_word_gets_its_forms_in_english_and_in_the_searchers_language() {
+        let form = |language: &str| Wording::FormOf { word: "plans".into(), language: language.into() };
+        let (terms, _) = search_with("plans \"plans\" v2", Matching::Inflected("de")).expect("a search");
+        let inflected = Term::AnyOf(vec![Wording::Loose("plans".into()), form("de"), form("en")]);
+        assert_eq!(terms, [inflected, Term::Words("plans".into()), Term::Loose("v2".into())]);
     }
 
     #[test]

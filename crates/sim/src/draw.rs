@@ -184,7 +184,7 @@ draws! { d;
     RichEdit { edit: d.edit()?.into(), mentions: d.mentions().into() },
     MarkThreadRead { thread: d.message()?, id: d.message()? },
     FollowThread { thread: d.message()?, is_followed: d.bool() },
-    SetLevel { channel: d.channel(), level: d.pick(&[chat::Level::Mentions, chat::Level::All, chat::Level::Mute]) },
+    SetLevel { channel: d.channel(), level: d.pick(&[chat::Level::Mentions, chat::Level::All, chat::Level::Mute, chat::Level::AllWithReplies]) },
     MarkItems {
         ids: vec![d.message()?, d.message()?],
         mark: d.pick(&[chat::Mark::Done, chat::Mark::Saved]),
@@ -241,6 +241,7 @@ draws! { d;
         holders: Box::default(),
         is_operator: d.bool(),
     },
+    AddFileText { id: d.whole_file()?, text: dice::valid(chat::FileText::new("text")), is_operator: d.bool() },
     GrowFile { id: FileId(d.id_of(Kind::BeginFile)?), bytes: d.u32(d.file_info().bytes.saturating_add(1) % 1_000) },
     PrepareOwnBot = chat::PrepareOwnBot,
     EraseTraces {

@@ -19,7 +19,9 @@ mod loose;
 mod markdown;
 mod names;
 mod parts;
+mod pattern;
 mod plain;
+mod stem;
 mod strict;
 mod tokens;
 
@@ -32,6 +34,8 @@ pub use inline::is_emphasis;
 pub use letters::SIGNS;
 pub use loose::{Fit, LooseWord, fold_but_umlauts};
 pub use parts::{Block, BlockKind, Span, SpanKind, Style};
+pub use pattern::Pattern;
 pub use plain::{MENTIONED_MAX, Parts, has_markup};
+pub use stem::Stem;
 pub use strict::{rewritten, strict};
 pub use tokens::{Token, may_hide_words, tokens};

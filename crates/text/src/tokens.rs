@@ -5,7 +5,7 @@
 use crate::letters::{is_letter, is_unspaced};
 
 /// The rest of a longer word is left out.
-const CHARS_MAX: usize = 24;
+pub(crate) const CHARS_MAX: usize = 24;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Token<'t> {

@@ -7,6 +7,7 @@ use crate::support::harness::{Cluster, SMALL, TWO_GATEWAYS};
 use crate::support::http::Request;
 use crate::support::page::{LIVE, enter, picture, pictures};
 use crate::support::samples::archive;
+use crate::support::team::Team;
 use serde_json::{Value, json};
 
 /// Types a search, and waits until the page shows these texts, with these pieces marked.
@@ -257,4 +258,18 @@ fn a_slow_search_shows_its_first_hits_and_says_that_it_is_incomplete() {
 
     ada.run("release()");
     ada.until("all hits", &format!("return {status}.includes('6 results') && !{status}.includes('incomplete')"));
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_search_marks_word_forms_and_alternatives() {
+    let mut team = Team::start();
+    team.say("general", "The migration is done, or nearly");
+    team.post("general", &json!({ "text": "Lunch?", "poll": { "options": ["Ramen", "Tacos"] } }));
+    team.open("/search?q=migrations+OR+tacos");
+
+    team.until("both hits", r#"return document.querySelectorAll("[data-testid=result]").length === 2"#);
+    let marked = team.ada.run(r#"return [...document.querySelectorAll(".hits mark")].map((one) => one.innerText)"#);
+    team.pictures("search-forms");
+    assert_eq!(marked, json!(["migration"]));
 }

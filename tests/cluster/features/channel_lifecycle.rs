@@ -3,7 +3,7 @@
 use crate::support::accounts::{Person, add_user, closed, command, operate};
 use crate::support::harness::{Cluster, SMALL};
 use crate::support::http::Request;
-use crate::support::slack::{call, webhook};
+use crate::support::slack::{Socket, call, webhook};
 use crate::support::streams::{events, events_at, signals};
 use serde_json::{Value, json};
 
@@ -148,6 +148,18 @@ fn slacks_api_lists_a_converted_channel_as_private_under_its_old_id() {
     assert_eq!(names(&team.bob, "public_channel"), ["general", "zoo"]);
     assert_eq!(names(&team.eve, "public_channel,private_channel"), ["general", "zoo"]);
     assert_eq!(ask(&team.bob, "conversations.info", json!({ "channel": id }))["channel"]["is_private"], true);
+}
+
+#[actix_rt::test]
+async fn slacks_events_call_a_converted_channel_a_group() {
+    let team = Team::start();
+    let mut socket = Socket::open(&team.cluster, &team.bob, "rtm.connect").await;
+    team.post("sales", "before");
+    assert_eq!(socket.until("/text", "before").await["channel_type"], "channel");
+
+    team.make_private();
+    team.post("sales", "after");
+    assert_eq!(socket.until("/text", "after").await["channel_type"], "group");
 }
 
 #[test]

@@ -28,7 +28,7 @@ fn directory_finds_people_and_a_new_one_is_in_the_default_channels() {
     assert_eq!(
         team(json!({ "name": " Acme " })).json,
         json!({ "name": "Acme", "default_channels": ["general"], "push_text": true, "mail_text": true, "link_previews": false,
-            "calls": "off", "assistants": "off" })
+            "calls": "off", "assistants": "off", "member_webhooks": false })
     );
     assert!(events.any(|event| event["type"] == "team_changed"));
     assert_eq!(cluster.insist(&Request::new("GET", "/v1/session")).json["team"], "Acme");

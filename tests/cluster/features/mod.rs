@@ -32,6 +32,7 @@ mod joined;
 mod kept_pages;
 mod later;
 mod lost_devices;
+mod member_webhooks;
 mod metrics;
 pub mod mistakes;
 mod on_call;

@@ -41,7 +41,7 @@ fn a_file_is_sent_once_and_a_rehearsal_has_everything_without_writing_there() {
     let (mut cluster, tokens) = closed(SMALL);
     cluster.authorization = Some(tokens["admin"].clone());
     let (uploader, mark) = (Uploader::of(&cluster), noise(MARK_BYTES));
-    let mut files = vec![uploader.post(MIB / 2)];
+    let mut files = vec![uploader.post_binary(MIB / 2)];
     uploader.post_message(&json!({ "text": mark }));
     operate(&cluster, "status").is(0, &["healthy, but it has no backup", "lockstep set backups"]);
     operate(&cluster, "status --strict").is(1, &[]);

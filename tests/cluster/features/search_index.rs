@@ -1,8 +1,10 @@
 //! The search index of a real data node. `crates/index/tests` compares the index with the scan.
 
 use crate::support::accounts::{Person, closed};
+use crate::support::files::Uploader;
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, SMALL};
+use crate::support::http::Request;
 use serde_json::{Value, json};
 
 fn niceness(pid: u32, thread: &str) -> Option<i32> {
@@ -11,19 +13,20 @@ fn niceness(pid: u32, thread: &str) -> Option<i32> {
     stats.find_map(|stat| stat.split_once(&format!("({thread}) "))?.1.split(' ').nth(16)?.parse().ok())
 }
 
+fn indexed(cluster: &Cluster) {
+    eventually("the index is there", || {
+        let mut files = cluster.data_dir(1).join("search").read_dir().ok()?.flatten();
+        let has_terms = files.any(|file| file.path().extension().is_some_and(|end| end == "term"));
+        (has_terms && cluster.node_metrics(1)?.contains("\nlockstep_search_index_behind 0")).then_some(())
+    });
+}
+
 #[test]
 fn a_search_stays_right_while_the_index_is_stale_deleted_or_damaged() {
     let (mut cluster, tokens) = closed(SMALL);
     let (token, folder) = (&tokens["admin"], cluster.data_dir(1).join("search"));
     let ids = ["deploy one", "lunch", "deploy failed"]
         .map(|text| Person(&cluster, token).posts("ops", &json!({ "text": text })));
-    let indexed = |cluster: &Cluster| {
-        eventually("the index is there", || {
-            let has_terms =
-                folder.read_dir().ok()?.flatten().any(|file| file.path().extension().is_some_and(|end| end == "term"));
-            (has_terms && cluster.node_metrics(1)?.contains("\nlockstep_search_index_behind 0")).then_some(())
-        });
-    };
     let check = |cluster: &Cluster| {
         let path = "/v1/search?q=depl+-failed+from:me+after:2020-01-01&time_zone=Asia/Tokyo&limit=1";
         let get = |more: &str| Person(cluster, token).does("GET", &format!("{path}{more}"), &Value::Null);
@@ -90,4 +93,47 @@ fn pages_by_relevance_have_each_hit_once_while_messages_change() {
         found.extend(ids_of(&page));
     }
     assert_eq!(found, [vec![whole, beginning], inside, vec![beyond_window]].concat());
+}
+
+#[test]
+fn a_search_finds_word_forms_alternatives_poll_options_and_the_contents_of_text_files() {
+    let (cluster, tokens) = closed(SMALL);
+    let (ada, bob) = (Person(&cluster, &tokens["admin"]), Person(&cluster, &tokens["member"]));
+    let attach = |channel: &str, content: &str| {
+        let path = format!("/v1/channels/{channel}/files?name=a.log");
+        let upload = Request::text(&path, content);
+        let file = Uploader::at(cluster.client_ports.clone(), Some(tokens["admin"].clone())).send(upload);
+        ada.posts(channel, &json!({ "text": "the log", "files": [file.json["file"]["id"]] }))
+    };
+    let migration = ada.posts("ops", &json!({ "text": "The migration is done" }));
+    let house = ada.posts("ops", &json!({ "text": "Das Haus" }));
+    let poll = ada.posts("ops", &json!({ "text": "Lunch?", "poll": { "options": ["Ramen", "Tacos"] } }));
+    let log = attach("ops", &format!("ERROR checksum\n{}beyond", "line\n".repeat(30_000)));
+    attach("ops", "\0 checksum");
+    ada.posts("board", &json!({ "text": "hello" }));
+    attach("board", "checksum");
+    ada.does("POST", "/v1/channels/board/members", &json!({ "handle": "ada" }));
+    ada.does("PATCH", "/v1/channels/board", &json!({ "private": true }));
+
+    let search = |query: &str| bob.does("GET", &format!("/v1/search?words=loose&q={query}"), &Value::Null);
+    let assert_hits = |query: &str, expected: &[&String]| {
+        let page = search(query);
+        let ids = Vec::from_iter(page["messages"].as_array().expect("hits").iter().map(|hit| &hit["id"]));
+        assert_eq!(json!(ids), json!(expected), "{query}");
+    };
+    let check = || {
+        assert_hits("migrations", &[&migration]);
+        assert_hits("H%C3%A4user&language=de", &[&house]);
+        assert_hits("H%C3%A4user", &[]);
+        assert_hits("tacos+OR+migrations", &[&poll, &migration]);
+        assert_hits("checksum", &[&log]);
+        assert_hits("beyond", &[]);
+    };
+    check();
+    indexed(&cluster);
+    check();
+    assert_eq!(search("migrations")["forms"], json!(["migration"]));
+
+    ada.does("DELETE", &format!("/v1/messages/{log}"), &Value::Null);
+    assert_hits("checksum", &[]);
 }

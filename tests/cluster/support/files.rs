@@ -66,7 +66,15 @@ impl Uploader {
     }
 
     pub fn post(&self, bytes: usize) -> Posted {
-        let content = noise(bytes);
+        self.post_content(noise(bytes))
+    }
+
+    /// The store keeps no copy of a binary file's beginning for the search.
+    pub fn post_binary(&self, bytes: usize) -> Posted {
+        self.post_content(noise(MARK_BYTES) + "\0" + &noise(bytes - MARK_BYTES - 1))
+    }
+
+    fn post_content(&self, content: String) -> Posted {
         let id = self.create(Request::text("/v1/channels/files/files?name=a.txt", &content), "file");
         Posted { message: self.post_message(&json!({"text": "a file", "files": [id]})), id, content }
     }

@@ -1,16 +1,28 @@
-//! The webhooks that archiving a channel would cut off.
+//! The webhooks of one channel: those that archiving it would cut off, and a member's own.
 
-use actix_web::http::Method;
-use lockstep_chat::{ChannelName, PAGE_MAX, ReadAccess, ReadChannel, ReadWebhooks, Refusal, TokenKind};
-use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Spec, parameters};
+use super::tokens::refuse_token;
+use super::webhooks::{self, CreatedWebhook};
+use actix_web::http::{Method, StatusCode};
+use lockstep_chat::{
+    ChannelName, PAGE_MAX, ReadAccess, ReadChannel, ReadMemberships, ReadWebhooks, Refusal, TokenKind,
+};
+use lockstep_gateway::actions::passwords::confirm;
+use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::Instant;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 parameters! {
     /// Lists the webhooks of a channel without their addresses, the newest first. It needs the right to archive the channel.
     pub(super) struct List {
+        /// The channel's name.
+        channel: ChannelName,
+    }
+
+    /// Creates a webhook that posts as the caller, for one of the caller's channels. The team must allow that. It needs a
+    /// browser's session, and is listed and revoked with the caller's tokens.
+    pub(super) struct Create {
         /// The channel's name.
         channel: ChannelName,
     }
@@ -61,5 +73,50 @@ impl Endpoint for List {
                 return Reply::of(&ChannelWebhookList { webhooks });
             }
         }
+    }
+}
+
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct NewOwnWebhook {
+    /// The caller's own password.
+    password: Option<String>,
+}
+
+impl JsonBody for NewOwnWebhook {
+    const EXAMPLE: &str = r#"{"password": "correct horse battery"}"#;
+}
+
+impl Endpoint for Create {
+    const SPEC: Spec = Spec::new("create_own_webhook", Method::POST, "/v1/channels/{channel}/webhooks", Rights::All)
+        .statuses(&[StatusCode::CREATED])
+        .errors(&[
+            Code::ChannelNotFound,
+            Code::ChannelArchived,
+            Code::AdminNeeded,
+            Code::UserNotFound,
+            Code::TooManyTokens,
+        ])
+        .confirmed()
+        .answer_bytes(0);
+    type Body = NewOwnWebhook;
+    type Answer<'a> = CreatedWebhook;
+
+    /// The gateway alone checks the setting, because such a webhook can do less than a token that any member may create.
+    async fn handle(self, context: &Context<'_>, new: NewOwnWebhook) -> Answered<Self> {
+        let channel = context.check_writer(Some(self.channel)).await?;
+        refuse_token(context).await?;
+
+        let user = context.me()?;
+        let is_allowed = context.api.service.allows_member_webhooks().await?
+            && !channel.is_direct()
+            && !context.is_guest().await?
+            && context.read_own(ReadMemberships { user: user.clone() }).await?.contains(&channel);
+        if !is_allowed {
+            return Err(Refusal::AdminNeeded.into());
+        }
+
+        confirm(context, new.password).await?;
+        Reply::of(&webhooks::create(context, user, channel).await?)
     }
 }

@@ -156,6 +156,7 @@ fn account_routes() -> Vec<Route> {
         Route::of::<webhooks::SetSecret>(),
         Route::of::<webhooks::RemoveSecret>(),
         Route::of::<channel_webhooks::List>(),
+        Route::of::<channel_webhooks::Create>(),
     ]
 }
 

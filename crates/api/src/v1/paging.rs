@@ -158,11 +158,19 @@ pub struct PageJson<'a> {
     next: Option<String>,
     /// It can be true although the page is short or empty.
     has_more: bool,
+    /// Only in a search with `words=loose`: the grammatical forms of its words that these messages have, in lower case and
+    /// without accents.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    forms: Vec<String>,
 }
 
 impl<'a> PageJson<'a> {
     pub fn of(found: &'a MessagePage, next: Option<String>) -> Self {
-        Self { messages: Listed(found), next, has_more: found.has_more }
+        Self { messages: Listed(found), next, has_more: found.has_more, forms: Vec::new() }
+    }
+
+    pub fn with_forms(self, forms: Vec<String>) -> Self {
+        Self { forms, ..self }
     }
 }
 

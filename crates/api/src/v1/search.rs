@@ -1,5 +1,6 @@
 //! Finds messages by their words.
 
+mod forms;
 mod relevance;
 
 use super::paging::{PageJson, Paging, Place, Ranking};
@@ -46,6 +47,24 @@ impl Value for Words {
     }
 }
 
+/// The languages of the web app.
+const LANGUAGES: [&str; 5] = ["en", "de", "es", "fr", "ja"];
+
+struct Language(&'static str);
+
+impl Value for Language {
+    const DEFAULT: Option<Self> = Some(Self("en"));
+
+    fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
+        let known = LANGUAGES.into_iter().find(|known| *known == text);
+        known.map(Self).ok_or_else(|| Invalid::new(name, format!("must be one of {}", LANGUAGES.join(", "))).into())
+    }
+
+    fn schema() -> ObjectBuilder {
+        ObjectBuilder::new().schema_type(Type::String).enum_values(Some(LANGUAGES))
+    }
+}
+
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Sort {
     Newest,
@@ -71,11 +90,14 @@ impl Value for Sort {
 parameters! {
     /// Finds messages in all conversations that the caller may read. By default, the newest come first.
     pub(super) struct Search {
-        /// The words to find. It also takes `"a phrase"`, `-word`, `from:`, `in:`, `before:`, `after:`, `on:` and `during:`.
+        /// The words to find. It also takes `"a phrase"`, `one OR other`, `-word`, `from:`, `in:`, `before:`, `after:`, `on:` and `during:`.
         /// Further filters are `has:file`, `has:link`, `has:pin`, `is:thread`, `is:saved` and `to:me`.
         q: Terms,
-        /// `loose` also finds words inside longer ones, and takes `ue` for `ü`. The default is `prefix`.
+        /// `loose` also finds other grammatical forms of a word, finds it inside longer words, and takes `ue` for `ü`.
+        /// The default is `prefix`.
         words: Words,
+        /// With `words=loose`, the search knows the grammar of this language beside that of English.
+        language: Language,
         /// `relevance` sorts up to 200 of the newest hits by their match, and then the next ones. The default is `newest`.
         sort: Sort,
         /// The time zone of the days in `q`. The default is UTC.
@@ -90,7 +112,9 @@ impl Endpoint for Search {
     type Answer<'a> = PageJson<'a>;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        let (terms, days) = terms_of(context, &self.q.0, &self.time_zone, self.words.0).await?;
+        let matching =
+            if self.words.0 == Matching::Loose { Matching::Inflected(self.language.0) } else { self.words.0 };
+        let (terms, days) = terms_of(context, &self.q.0, &self.time_zone, matching).await?;
         let first = self.first_read(terms, days)?;
 
         let answered = match self.sort {
@@ -146,8 +170,9 @@ fn no_hits() -> Answered<Search> {
 
 async fn by_time(context: &Context<'_>, read: FindMessages) -> Answered<Search> {
     let Hits { page, next } = context.read(read.clone()).await?;
+    let forms = forms::of(&page, &read.terms);
     let next = next.and_then(|resume| Place::Hits(FindMessages { resume: resume.into(), ..read }).encode());
-    Reply::of(&PageJson::of(&page, next))
+    Reply::of(&PageJson::of(&page, next).with_forms(forms))
 }
 
 #[cfg(test)]

@@ -31,6 +31,8 @@ pub(super) struct TeamJson {
     calls: String,
     /// The assistants that people may connect: `off`, `all`, or hosts with commas between them.
     assistants: String,
+    /// Whether members may create webhooks for their channels.
+    member_webhooks: bool,
     /// Whether an on-call team exists.
     #[serde(skip_serializing_if = "Not::not")]
     on_call: bool,
@@ -52,6 +54,7 @@ async fn read(context: &Context<'_>) -> Result<TeamJson, ApiError> {
             AssistantPolicy::All => "all".to_owned(),
             AssistantPolicy::Only(hosts) => hosts.join(", "),
         },
+        member_webhooks: context.api.service.allows_member_webhooks().await?,
         on_call: context.read(ReadHasOnCall).await?,
     })
 }
@@ -94,6 +97,8 @@ pub(super) struct TeamPatch {
     calls: Option<String>,
     /// `off`, `all`, or up to 50 hosts with commas between them. `localhost` stands for programs on a person's computer.
     assistants: Option<String>,
+    /// With true, members may create webhooks for their channels. With false, their existing ones go on posting.
+    member_webhooks: Option<bool>,
 }
 
 impl JsonBody for TeamPatch {
@@ -141,6 +146,7 @@ impl Endpoint for Change {
             patch.link_previews.map(TeamChange::LinkPreviews),
             patch.calls.as_deref().map(calls::service).transpose()?.map(TeamChange::Calls),
             patch.assistants.as_deref().map(assistants).transpose()?.map(TeamChange::Assistants),
+            patch.member_webhooks.map(TeamChange::MemberWebhooks),
         ])?;
         context.write(ChangeTeam { change: change.into() }).await?;
         Reply::of(&read(context).await?)

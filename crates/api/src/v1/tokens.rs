@@ -113,7 +113,7 @@ pub(super) struct CreatedToken {
 }
 
 /// Otherwise a token could make another one, which would outlast its revocation and the removal of its maker.
-async fn refuse_token(context: &Context<'_>) -> Result<(), ApiError> {
+pub(super) async fn refuse_token(context: &Context<'_>) -> Result<(), ApiError> {
     let Proof::Token(hash) = context.caller.proof else { return Ok(()) };
     // The store refuses the weaker tokens.
     match context.api.service.resolve_token(hash).await?.kind {

@@ -4,15 +4,15 @@
 
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
-    AddMember, Caller, Concealed, CreateToken, ReadChannel, ReadTokenMakers, ReadWebhookSecrets, ReadWebhooks,
-    RevokeToken, SetWebhookSecret, Token, TokenId, TokenKind, UserName, WebhookSecret,
+    AddMember, Caller, ChannelName, Concealed, CreateToken, ReadChannel, ReadTokenMakers, ReadWebhookSecrets,
+    ReadWebhooks, RevokeToken, SetWebhookSecret, Token, TokenId, TokenKind, UserName, WebhookSecret,
 };
 use lockstep_gateway::actions::passwords::confirm;
 use lockstep_gateway::actions::tokens::is_stored;
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::endpoint::values::{Cursor, Limit};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
-use lockstep_gateway::error::Code;
+use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::{Id, Instant};
 use lockstep_gateway::service::namesakes::TypedChannel;
 use lockstep_parse::names;
@@ -136,10 +136,10 @@ impl JsonBody for NewWebhook {
 }
 
 #[derive(Serialize, ToSchema)]
-pub(super) struct CreatedWebhook<'a> {
+pub(super) struct CreatedWebhook {
     id: Id,
-    user: &'a str,
-    channel: &'a str,
+    user: String,
+    channel: String,
     /// The secret address. It is null in the answer to a repeated request: revoke this webhook, and create another one.
     url: Option<String>,
 }
@@ -159,7 +159,7 @@ impl Endpoint for Create {
         .confirmed()
         .answer_bytes(0);
     type Body = NewWebhook;
-    type Answer<'a> = CreatedWebhook<'a>;
+    type Answer<'a> = CreatedWebhook;
 
     async fn handle(self, context: &Context<'_>, new: NewWebhook) -> Answered<Self> {
         let typed = TypedChannel::new(&new.channel, names::channel(new.channel.trim())?);
@@ -174,13 +174,23 @@ impl Endpoint for Create {
         if channel.is_private(&found.attributes) {
             context.write_with_fresh_key(AddMember { channel: channel.clone(), member: user.clone() }).await?;
         }
-        let secret = secrets::generate_token()?;
-        let kind = TokenKind::Webhook { channel: channel.clone() };
-        let hash = secrets::hash(&secret);
-        let done = context.write(CreateToken { user: user.clone(), token: hash.into(), kind: kind.into() }).await?;
-        let url = is_stored(context, hash).await.then(|| secrets::webhook_url(&context.api.url, &user, &secret));
-        Reply::of(&CreatedWebhook { id: Id(done.at), user: user.as_str(), channel: channel.as_str(), url })
+        Reply::of(&create(context, user, channel).await?)
     }
+}
+
+/// Creates a webhook that posts as `user`.
+pub(super) async fn create(
+    context: &Context<'_>,
+    user: UserName,
+    channel: ChannelName,
+) -> Result<CreatedWebhook, ApiError> {
+    let secret = secrets::generate_token()?;
+    let hash = secrets::hash(&secret);
+    let kind = TokenKind::Webhook { channel: channel.clone() };
+    let done = context.write(CreateToken { user: user.clone(), token: hash.into(), kind: kind.into() }).await?;
+
+    let url = is_stored(context, hash).await.then(|| secrets::webhook_url(&context.api.url, &user, &secret));
+    Ok(CreatedWebhook { id: Id(done.at), user: user.to_string(), channel: channel.to_string(), url })
 }
 
 #[derive(Deserialize, ToSchema)]

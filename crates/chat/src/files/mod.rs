@@ -6,6 +6,7 @@
 //! - A file belongs to one channel, and later to one message there. Deleting the message removes the file.
 //! - Slack's clients name the channel after the upload. Until `PlaceFile`, such a file is in `ChannelName::accounts`.
 //! - An image can have a thumbnail, which its uploader supplies. It has the readers of its file, and is removed with it.
+//! - `text.rs` keeps the beginning of a text file, for the search.
 //! - Until a message has it, only its uploader sees a file. `uploads.rs` limits such files.
 
 pub mod bucket;
@@ -15,6 +16,7 @@ pub mod reads;
 pub mod recovery;
 pub mod seal;
 pub mod stored;
+pub mod text;
 pub(crate) mod uploads;
 pub mod usage;
 
@@ -122,7 +124,7 @@ pub(crate) fn remove(store: &mut Overlay<'_>, id: FileId) -> Result<()> {
     for offset in record.parts {
         store.delete(keys::file_part(id, offset));
     }
-    for key in [keys::manifest(id), keys::moved_file(id)] {
+    for key in [keys::manifest(id), keys::moved_file(id), text::key(id)] {
         store.delete_if_present(key)?;
     }
     store.delete(keys::file(id));

@@ -375,3 +375,26 @@ fn a_text_that_only_names_its_files_loses_the_name_of_a_removed_one() {
         assert_eq!(cluster.shown(id).0, "a.txt");
     }
 }
+
+#[test]
+fn the_text_of_a_file_is_found_through_its_message_and_is_removed_with_it() {
+    let mut cluster = Cluster::team(AddFileText::SINCE);
+    let id = cluster.done("bob", Proof::Gateway, begin(900));
+    let add = AddFileText { id: FileId(id), text: FileText::new("disk full").expect("a text"), is_operator: false };
+    let hits = |cluster: &Cluster| {
+        let found = cluster.read("eve", ReadSearch { terms: vec![Term::Words("full".into())], page: page(10) });
+        found.expect("a page").messages.len()
+    };
+
+    assert_eq!(cluster.by("bob", add.clone()), refused(Refusal::FileIncomplete(FileId(id))));
+    cluster.done("bob", Proof::Gateway, part(id, 0, 900));
+    assert_eq!(cluster.by("eve", add.clone()), refused(Refusal::FileNotFound(FileId(id))));
+    cluster.done("bob", Proof::Gateway, add);
+    assert_eq!(hits(&cluster), 0, "no message has the file yet");
+
+    cluster.by("bob", rich_post("general", "the log", vec![PostPart::Files(vec![FileId(id)])])).expect("posted");
+    assert_eq!(hits(&cluster), 1);
+
+    cluster.by("bob", DeleteMessage { id: Timestamp(cluster.at) }).expect("deleted");
+    assert_eq!(super::text::of(&crate::Overlay::new(&cluster.disk), FileId(id)).expect("read"), None);
+}

@@ -1,5 +1,6 @@
 //! Changes the records of the inbox for a post, an edit and a removal.
 
+use super::choices;
 use super::follows::{self, Followers};
 use super::keys::{self, between};
 use super::marks::{self, Pending};
@@ -7,13 +8,13 @@ use super::mentions::{self, EveryoneMention, Mentions, Stored};
 use super::ops::thread_of;
 use super::reminders;
 use super::rules::Standing;
-use crate::channels::memberships;
+use crate::channels::{conversations, memberships};
 use crate::request::context::Context;
 use crate::table::failure::Failure;
 use crate::table::keys::{id_of, mention, replies};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
-use crate::table::{blocks, notes};
+use crate::table::{blocks, notes, scan};
 use crate::types::events::Change;
 use crate::types::model::MessageKey;
 use crate::types::names::{ChannelName, UserName};
@@ -49,7 +50,14 @@ fn replied(store: &mut Overlay<'_>, author: &UserName, place: MessageKey<'_>, id
     if channel.is_direct() {
         woken.extend(memberships::all_members(store, channel)?);
     }
-    for user in if is_set_up { Vec::new() } else { earlier_people(store, place)? } {
+
+    // These people follow by default, but not after they have unfollowed.
+    let chosen = choices::thread_followers(store, channel)?;
+    let mut by_default = scan::filtered(chosen, |user| conversations::is_member(store, channel, user))?;
+    if !is_set_up {
+        by_default.extend(earlier_people(store, place)?);
+    }
+    for user in by_default {
         if follows::of(store, &user, thread)?.ended_at == Timestamp(0) {
             woken.insert(user);
         }

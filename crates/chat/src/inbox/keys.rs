@@ -3,13 +3,13 @@
 //! | key | value |
 //! | --- | --- |
 //! | `a` channel, id | the `Call` of a message for all members: a direct one, or one with `@channel` |
-//! | `b` id, key | nothing: this key of the kind `d`, `e`, `q`, `r` or `s` goes with the message |
+//! | `b` id, key | nothing: this key of the kind `d`, `e`, `q`, `r`, `s`, `w` or `x` goes with the message |
 //! | `c` user, channel | the user's `Choice` |
 //! | `d` user, id | the user is done with the message; the value is its former record `e`, if any |
 //! | `e` user, id | a `Pending` mention |
 //! | `f` user, thread | the user's `Follow` |
 //! | `g` thread, user | nothing: the user has a record `f` |
-//! | `l` channel, user | nothing: the user has chosen `Level::All` |
+//! | `l` channel, user | nothing: the user has chosen all messages |
 //! | `m` group, channel, id | nothing: the message mentions the group |
 //! | `n` id | the author of the message, and the groups that it mentions |
 //! | `o` user, time | a followed thread, under the time of its last activity |
@@ -18,6 +18,9 @@
 //! | `s` user, id | nothing: the user has saved the message |
 //! | `t` thread | the thread's `Followers` |
 //! | `u` user, channel, time | a watched thread, under the time of its last activity |
+//! | `v` channel | the users who follow all its threads |
+//! | `w` user, time | a message of the user, under the time of its last reaction by somebody else |
+//! | `x` user, id | that time |
 
 use crate::table::family::Family;
 use crate::table::keys::{compose, ids, name_of, under};
@@ -87,6 +90,14 @@ pub(super) fn saved(user: &UserName) -> List {
     List::of("s", user.as_str())
 }
 
+pub(super) fn reacted(user: &UserName) -> List {
+    List::of("w", user.as_str())
+}
+
+pub(super) fn reacted_at(user: &UserName) -> List {
+    List::of("x", user.as_str())
+}
+
 pub(super) fn watched(user: &UserName, channel: &ChannelName) -> List {
     List(compose(Family::Inbox, &["u", user.as_str(), channel.as_str()], None))
 }
@@ -121,6 +132,10 @@ pub(super) fn choice(user: &UserName, channel: &ChannelName) -> Vec<u8> {
 
 pub(super) fn all_choices(user: &UserName) -> KeyRange {
     List::of("c", user.as_str()).all()
+}
+
+pub(super) fn thread_followers(channel: &ChannelName) -> Vec<u8> {
+    compose(Family::Inbox, &["v", channel.as_str()], None)
 }
 
 pub(super) fn followers(thread: Timestamp) -> Vec<u8> {

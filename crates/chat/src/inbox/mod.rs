@@ -15,6 +15,7 @@ pub mod mentions;
 pub mod ops;
 pub mod past;
 mod places;
+pub mod reacted;
 pub mod reads;
 pub mod reminders;
 pub mod rules;

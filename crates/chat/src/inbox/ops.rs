@@ -2,20 +2,22 @@
 //!
 //! They lock the accounts instead of the conversation, so that posts need not wait.
 
-use super::choices::{self, Level};
+use super::choices::{self, Level, THREAD_FOLLOWERS_MAX};
 use super::{follows, marks, reminders};
+use crate::accounts;
 use crate::channels::conversations;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::read::Reader;
 use crate::request::right::Right;
-use crate::table::failure::Failure;
+use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
-use crate::table::notes;
 use crate::table::overlay::Overlay;
+use crate::table::{notes, scan};
 use crate::types::events::Change;
 use crate::types::names::{ChannelName, UserName};
+use crate::types::refusal::{Kept, Refusal};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -171,6 +173,27 @@ pub struct SetLevel {
     pub level: Level,
 }
 
+impl SetLevel {
+    /// Refuses the level if too many people follow all threads. Returns those who lose it instead, because they have left.
+    fn displaced(&self, store: &Overlay<'_>, user: &UserName) -> Result<Vec<UserName>, Failure> {
+        conversations::require_visible(store, &self.channel, user)?;
+        if self.level != Level::AllWithReplies {
+            return Ok(Vec::new());
+        }
+        let followers = choices::thread_followers(store, &self.channel)?;
+        if followers.len() < THREAD_FOLLOWERS_MAX || followers.contains(user) {
+            return Ok(Vec::new());
+        }
+
+        let gone = scan::filtered(followers, |one| {
+            let is_active = accounts::find(store, one)?.is_none_or(|account| !account.is_disabled);
+            Ok(!is_active || !conversations::is_member(store, &self.channel, one)?)
+        })?;
+        require(!gone.is_empty(), Refusal::TooManyKept(Kept::ThreadFollowers))?;
+        Ok(gone)
+    }
+}
+
 impl Operation for SetLevel {
     type Output = Done;
 
@@ -184,16 +207,22 @@ impl Operation for SetLevel {
         whole_request(b"SetLevel", self)
     }
 
+    fn content_since(&self) -> u16 {
+        if self.level == Level::AllWithReplies { 14 } else { 0 }
+    }
+
     fn right(&self) -> Right<'_> {
         Right::Write
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
-        conversations::require_visible(store, &self.channel, user).map(|_| ChannelName::accounts())
+        self.displaced(store, user).map(|_| ChannelName::accounts())
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        self.validate(context.store, context.user)?;
+        for gone in self.displaced(context.store, context.user)? {
+            choices::set(context.store, (&gone, &self.channel), Level::All, context.at)?;
+        }
         choices::set(context.store, (context.user, &self.channel), self.level, context.at)?;
         Ok(finish(context))
     }

@@ -60,7 +60,7 @@ impl Item {
             && store
                 .read::<EveryoneMention>(&keys::for_all(&self.channel).key(self.id))?
                 .is_some_and(|call| call.is_for_active)
-            && choices::of(store, user, &self.channel)?.level != Level::All)
+            && !choices::of(store, user, &self.channel)?.level.has_all_messages())
     }
 }
 
@@ -193,7 +193,7 @@ impl<'a> Standing<'a> {
         } else if is_for_all {
             Some(Reason::Everyone)
         } else {
-            let is_chosen = reaches_members && choice.level == Level::All && id > choice.chosen_at;
+            let is_chosen = reaches_members && choice.level.has_all_messages() && id > choice.chosen_at;
             (is_chosen && self.is_foreign_post(id, notes)?).then_some(Reason::Channel)
         })
     }

@@ -237,7 +237,7 @@ impl Collector<'_> {
             self.calls(standing, after, has_mentions)?;
         }
         // A read position never passes the hidden replies at the end, so each read would judge them again.
-        if choice.level == Level::All
+        if choice.level.has_all_messages()
             && !channel.is_direct()
             && let Some(newest) = threads::recall_newest(self.store, channel)?
             && newest > after

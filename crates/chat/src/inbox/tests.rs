@@ -256,3 +256,59 @@ fn s7_a_message_for_all_keeps_its_mention_and_its_mark() {
     let named = cluster.posts_text("ada", "@channel @eve");
     assert_eq!(cluster.inbox("eve"), [(plain, Everyone), (named, Mention)]);
 }
+
+#[test]
+fn reactions_of_others_form_a_list_with_the_latest_first_and_are_no_items() {
+    let mut cluster = team(14);
+    let [old, new, own] = ["old", "new", "own"].map(|words| cluster.posts_text("ada", words));
+    let react = |cluster: &mut Cluster, by, id, on| {
+        let name = Emoji::new("tada").expect("a name");
+        cluster.by(by, React { id, name, on, refuse_if_unchanged: false }).expect("reacted");
+    };
+    let listed = |cluster: &Cluster| {
+        let read = ReadReacted { user: user("ada"), limit: 10, before: None };
+        Vec::from_iter(cluster.read("ada", read).expect("a page").page.messages.iter().map(|message| message.id))
+    };
+
+    for (by, id) in [("bob", old), ("bob", new), ("ada", own), ("eve", old), ("bob", new)] {
+        react(&mut cluster, by, id, true);
+    }
+    assert_eq!(listed(&cluster), [old, new]);
+    assert_eq!(cluster.inbox("ada"), []);
+
+    react(&mut cluster, "bob", new, false);
+    cluster.by("ada", DeleteMessage { id: old }).expect("deleted");
+    assert_eq!(listed(&cluster), []);
+}
+
+#[test]
+fn s7_a_member_who_chose_all_replies_follows_each_thread_until_they_unfollow_it() {
+    let mut cluster = team(14);
+    let first = cluster.posts_text("ada", "a question");
+    cluster.replies("bob", first, "before the choice");
+    cluster.chooses("eve", Level::AllWithReplies);
+
+    let reply = cluster.replies("bob", first, "after the choice");
+    assert_eq!(cluster.inbox("eve"), [(reply, Reply)]);
+
+    cluster.does("eve", FollowThread { thread: first, is_followed: false });
+    cluster.replies("bob", first, "after the unfollow");
+    assert_eq!(cluster.inbox("eve"), []);
+}
+
+#[test]
+fn only_a_leaver_makes_space_among_those_who_follow_all_threads() {
+    let mut cluster = team(14);
+    let general = || channel("general");
+    for number in 0..super::choices::THREAD_FOLLOWERS_MAX {
+        let name = format!("u{number}");
+        cluster.add(&name, false, number as u8 + 20);
+        cluster.by(&name, AddMember { channel: general(), member: user(&name) }).expect("joined");
+        cluster.chooses(&name, Level::AllWithReplies);
+    }
+
+    let choice = SetLevel { channel: general(), level: Level::AllWithReplies };
+    assert_eq!(cluster.by("eve", choice.clone()), refused(Refusal::TooManyKept(Kept::ThreadFollowers)));
+    cluster.by("u0", RemoveMember { channel: general(), member: user("u0") }).expect("left");
+    cluster.does("eve", choice);
+}

@@ -188,7 +188,7 @@ fn a_deleted_channel_keeps_all_its_names() {
     delete(&mut cluster);
 
     for name in ["sales", "deals"] {
-        assert_eq!(cluster.by("eve", create(name)), refused(Refusal::NameOfDeletedChannel(sales())));
+        assert_eq!(cluster.by("eve", create(name)), refused(Refusal::NameOfDeletedChannel(channel(name))));
         let attribute = ChannelAttribute::Name(Some(channel(name))).into();
         let renamed = cluster.by("ada", SetChannelAttribute { channel: channel("general"), attribute });
         assert_eq!(renamed, refused(Refusal::NameTaken(channel(name))));

@@ -30,7 +30,7 @@ pub enum RecipientGroup {
     Members(ChannelName),
     /// The users who follow or followed a thread.
     Followers(ChannelName, Timestamp),
-    /// The users who have chosen `Level::All`.
+    /// The users who have chosen all messages.
     Listeners(ChannelName),
     Everybody,
     User(UserName),

@@ -6,18 +6,19 @@ use crate::accounts::UserChange;
 use crate::accounts::attributes::AccountAttribute;
 use crate::groups::roles;
 use crate::imports::update;
-use crate::inbox::{arrivals, keywords};
+use crate::inbox::{arrivals, keywords, reacted};
 use crate::leavers::suspend;
 use crate::mail::addresses;
 use crate::mail::link_notices;
 use crate::ops::{
     Action, AddUser, AppChange, ChangeApp, ChangeFactor, ChangeOnCallTeam, ChangePager, ChangePasskeys, ChangeUser,
-    CreatePasswordLink, CreateToken, DisableUser, EraseProfile, NoteOnCall, OnCallNote, Post, PostPart, RemoveFile,
-    ResetStolen, ResetStolenSince, RevokeToken, RichPost, SetAccountAttribute, SetReach, SignOn, UseJoinLink,
-    UsePasswordLink,
+    CreatePasswordLink, CreateToken, DisableUser, EraseProfile, NoteOnCall, OnCallNote, Post, PostPart, React,
+    RemoveFile, ResetStolen, ResetStolenSince, RevokeToken, RichPost, SetAccountAttribute, SetReach, SignOn,
+    UseJoinLink, UsePasswordLink,
 };
 use crate::provisioning::withheld;
 use crate::request::context::Context;
+use crate::request::operation::MessageToChange;
 use crate::request::{reach, restrictions};
 use crate::sign_in::factor::FactorChange;
 use crate::suspensions::pauses;
@@ -134,6 +135,20 @@ pub(super) fn follow_app(app: &ChangeApp, context: &mut Context<'_, '_, '_>) -> 
 pub(super) fn fill_inboxes(post: &Post, context: &mut Context<'_, '_, '_>) -> Followed {
     if !context.replays(OldRule::NoInbox) && post.channel.is_direct() {
         arrivals::posted(context, &post.channel, None)?;
+    }
+    Ok(())
+}
+
+pub(super) fn list_reaction(react: &React, context: &mut Context<'_, '_, '_>) -> Followed {
+    // A repeated reaction emits no event.
+    let is_new = react.on && context.events.last().is_some_and(|event| event.at == context.at);
+    if !is_new || !context.has(Feature::ReactionLists) {
+        return Ok(());
+    }
+
+    let author = MessageToChange::find(context.store, react.id, context.user)?.author;
+    if author != *context.user {
+        reacted::add(context.store, &author, react.id, context.at)?;
     }
     Ok(())
 }

@@ -39,6 +39,7 @@ pub use crate::files::bucket::MoveFile;
 pub use crate::files::grow::GrowFile;
 pub use crate::files::ops::*;
 pub use crate::files::seal::SealFile;
+pub use crate::files::text::AddFileText;
 pub use crate::groups::ops::*;
 pub use crate::guests::{AddGuest, GUEST_CHANNELS_MAX, GuestAccess, LimitApp, ReachChange, SetReach};
 pub use crate::imports::ops::*;
@@ -278,7 +279,7 @@ operations! {
     AddMemberAsOperator,
     EditMessage rule no_edit_of_open_alert,
     DeleteMessage rule keep_open_alert,
-    React,
+    React effect list_reaction,
     MarkRead,
     BeginFile,
     AddPart,
@@ -402,6 +403,7 @@ operations! {
     DeleteChannel since 14,
     RestoreChannel since 14,
     EraseChannel since 14,
+    AddFileText since 14,
 }
 
 impl Action {

@@ -266,6 +266,7 @@ found! {
     DeletedChannels(Vec<DeletedChannel>) as plain,
     /// With the time of the last change of a restriction.
     VisibilityWithRestrictions(Box<Visibility>, Timestamp),
+    Reacted(Box<Self>, BTreeMap<Timestamp, Timestamp>),
 }
 
 impl From<Box<Visibility>> for Found {
@@ -444,6 +445,7 @@ macro_rules! annotated_answers {
 annotated_answers! {
     Inbox(Reason),
     Threads(ThreadState),
+    Reacted(Timestamp),
 }
 
 impl From<Hits<MessagePage>> for Found {

@@ -40,6 +40,7 @@ pub use crate::groups::reads::*;
 pub use crate::imports::reads::*;
 pub use crate::inbox::keywords::ReadKeywords;
 pub use crate::inbox::past::ReadMentions;
+pub use crate::inbox::reacted::ReadReacted;
 pub use crate::inbox::reads::*;
 pub use crate::inbox::reminders::{LaterMarks, ReadLaterMarks};
 pub use crate::inbox::unread_threads::{ReadUnreadThreads, UnreadThread, UnreadThreads};
@@ -72,7 +73,7 @@ pub use crate::sign_in::ReadSignIn;
 pub use crate::stars::reads::*;
 pub use crate::suspensions::pauses::{Pause, ProviderUser, ReadPauses, ReadProviderUsers};
 pub use crate::suspensions::reads::{ReadSuspensions, SuspendedAccount, Suspensions, WaitingPerson};
-pub use crate::team::{ReadHasPreviews, ReadMailTextHidden, ReadTeam, ReadTeamName};
+pub use crate::team::{ReadHasPreviews, ReadMailTextHidden, ReadMemberWebhooks, ReadTeam, ReadTeamName};
 pub use crate::threads::reads::*;
 pub use crate::timers::ReadTimers;
 pub use crate::unread::reads::*;
@@ -359,6 +360,8 @@ reads! {
     UnreadThreads(ReadUnreadThreads) since 14 unsimulated,
     Restrictions(ReadRestrictions) since 14 unsimulated,
     DeletedChannels(ReadDeletedChannels) since 14 unsimulated,
+    MemberWebhooks(ReadMemberWebhooks) since 14 unsimulated,
+    Reacted(ReadReacted) since 14 unsimulated,
 }
 
 impl Query {

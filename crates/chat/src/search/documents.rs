@@ -22,7 +22,7 @@ pub struct Document<'d> {
     pub rank: Rank,
     pub channel: &'d ChannelName,
     pub author: &'d str,
-    /// Folded, with a forwarded copy and the names of the files. It has no display names, because they can change.
+    /// Folded, with a forwarded copy and the attached texts. It has no display names, because they can change.
     pub text: String,
     /// The mentioned handles.
     pub mentions: Vec<String>,
@@ -57,7 +57,7 @@ fn visit_record(
         }
         text.extend(parts.hidden_addresses().flat_map(|address| [" ", address]));
     }
-    text.extend(files.iter().flat_map(|file| [" ", file.info.name.as_str()]));
+    super::attached::append(store, &own, " ", &mut text)?;
     let rank = Rank::of(id, notes::posted_at(id, &own));
     visit(Document { rank, channel, author, text: fold(&text), mentions, has_file: !files.is_empty(), has_link });
     Ok(())

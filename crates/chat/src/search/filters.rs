@@ -7,9 +7,9 @@ use super::Term;
 use super::matcher::{LOOKUP_WORK, Matcher, PARSE_WORK};
 use crate::inbox::marks;
 use crate::messages::forwards;
+use crate::table::keys;
 use crate::table::kv::{Direction, KeyRange, Result, Table};
 use crate::table::scan::stop_if;
-use crate::table::{keys, notes};
 use crate::types::model::Message;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::notes::Note;
@@ -37,7 +37,7 @@ impl<'m> Matcher<'m> {
     /// Whether a message with these notes matches all terms. The caller checks its channel.
     pub(super) fn confirms(&mut self, message: &Message, own: &[Note]) -> Result<bool> {
         let text = forwards::with_copy(self.store, message.id, message.text.as_str(), own)?;
-        if !self.matches(message.user.as_str(), &text, notes::files(own))? {
+        if !self.matches(message.user.as_str(), &text, own)? {
             return Ok(false);
         }
 
@@ -54,9 +54,8 @@ impl<'m> Matcher<'m> {
                 Term::Saved => reader.map_or(Ok(false), |user| marks::has_saved(self.store, user, message.id))?,
                 Term::ToMe => reader.is_some_and(|user| is_to(user, message)),
                 Term::Among(ids) => ids.contains(&message.id),
-                Term::Words(_) | Term::Loose(_) | Term::Without(_) | Term::From(_) | Term::In(_) | Term::HasFile => {
-                    true
-                }
+                Term::Words(_) | Term::Loose(_) | Term::AnyOf(_) | Term::Without(_) => true,
+                Term::From(_) | Term::In(_) | Term::HasFile => true,
             };
             if !passes {
                 return Ok(false);

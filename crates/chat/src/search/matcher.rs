@@ -2,12 +2,13 @@
 
 use crate::accounts;
 use crate::request::reach::Reader;
-use crate::search::Term;
+use crate::search::{Term, attached};
 use crate::table::kv::Result;
+use crate::table::notes;
 use crate::table::overlay::Overlay;
 use crate::types::names::{Label, UserName};
-use crate::types::notes::File;
-use lockstep_text::{Fit, LooseWord, contains_at_word_start, fold, has_markup, parse};
+use crate::types::notes::Note;
+use lockstep_text::{Fit, Pattern, fold, has_markup, parse};
 use std::borrow::Cow;
 use std::cell::Cell;
 use std::collections::BTreeMap;
@@ -16,6 +17,8 @@ use std::collections::BTreeMap;
 const FOLD_WORK: usize = 16;
 pub(super) const PARSE_WORK: usize = 16;
 pub(super) const LOOKUP_WORK: usize = 8 << 10;
+/// The work of stemming one word.
+const STEM_WORK: usize = 256;
 const PHRASE_BYTES_PER_UNIT: usize = 64;
 /// Later mentions of a text keep their handles, because a display name can be hundreds of times as long.
 const NAMES_MAX: usize = 100;
@@ -26,10 +29,9 @@ pub(super) struct Matcher<'m> {
     pub(super) store: &'m Overlay<'m>,
     pub(super) reader: Reader<'m>,
     pub(super) author: Vec<&'m UserName>,
-    /// Folded again, because a gateway of an earlier release folds less.
-    pub(super) phrases: Vec<String>,
-    pub(super) loose: Vec<LooseWord>,
-    excluded: Vec<String>,
+    /// A hit fits at least one pattern of each list.
+    pub(super) wanted: Vec<Vec<Pattern>>,
+    excluded: Vec<Pattern>,
     /// The terms that `filters.rs` checks.
     pub(super) filters: Vec<&'m Term>,
     pub(super) has_file: bool,
@@ -41,17 +43,15 @@ pub(super) struct Matcher<'m> {
 
 impl<'m> Matcher<'m> {
     pub(super) fn new(store: &'m Overlay<'m>, reader: Reader<'m>, terms: &'m [Term]) -> Self {
-        let (author, phrases, loose, excluded, filters, names) = Default::default();
-        let mut matcher =
-            Self { store, reader, author, phrases, loose, excluded, filters, has_file: false, names, work: 0 };
+        let (author, wanted, excluded, filters, names) = Default::default();
+        let mut matcher = Self { store, reader, author, wanted, excluded, filters, has_file: false, names, work: 0 };
         for term in terms {
             match term {
-                Term::Words(words) => matcher.phrases.push(fold(words)),
+                Term::Words(_) | Term::Loose(_) | Term::AnyOf(_) => matcher.wanted.push(term.patterns()),
                 Term::From(user) => matcher.author.push(user),
                 Term::In(_) => {}
-                Term::Without(words) => matcher.excluded.push(fold(words)),
+                Term::Without(words) => matcher.excluded.push(Pattern::Phrase(fold(words))),
                 Term::HasFile => matcher.has_file = true,
-                Term::Loose(word) => matcher.loose.push(LooseWord::new(word)),
                 Term::HasLink | Term::HasStar | Term::InThread | Term::Saved | Term::ToMe | Term::Among(_) => {
                     matcher.filters.push(term);
                 }
@@ -60,9 +60,9 @@ impl<'m> Matcher<'m> {
         matcher
     }
 
-    /// Whether a file can make a message match.
-    pub(super) fn needs_files(&self) -> bool {
-        self.has_file || !self.phrases.is_empty() || !self.loose.is_empty()
+    /// Whether a file or a poll can make a message match.
+    pub(super) fn needs_attached(&self) -> bool {
+        self.has_file || !self.wanted.is_empty()
     }
 
     /// The text as people see it, with handles. The second text has the display names, if the reader knows any.
@@ -101,60 +101,64 @@ impl<'m> Matcher<'m> {
         folded
     }
 
-    /// Whether any file is wanted, or the name of one of these has one of the phrases.
-    pub(super) fn may_match_by_name(&mut self, files: &[File]) -> bool {
-        self.has_file
-            || files.iter().any(|file| {
-                let name = self.folded(file.info.name.as_str());
-                self.phrases.iter().any(|words| has(&name, words, &mut self.work))
-                    || self.loose.iter().any(|word| fit(word, file.info.name.as_str(), &name, &mut self.work).is_some())
-            })
+    fn append_attached(&mut self, own: &[Note], to: &mut String) -> Result<()> {
+        self.work += LOOKUP_WORK * notes::files(own).len();
+        attached::append(self.store, own, BETWEEN, to)
     }
 
-    /// Whether a message matches all terms but the filters. A message without text and files never matches.
-    pub(super) fn matches(&mut self, user: &str, text: &str, files: &[File]) -> Result<bool> {
-        self.work += text.len();
-        let is_of_author = self.author.iter().all(|author| author.as_str().eq_ignore_ascii_case(user));
-        if !is_of_author || ((text.is_empty() || self.has_file) && files.is_empty()) {
-            return Ok(false);
-        }
-        if self.phrases.is_empty() && self.loose.is_empty() && self.excluded.is_empty() {
+    /// Whether any file is wanted, or one of the attached texts fits one of the patterns.
+    pub(super) fn may_match_by_attached(&mut self, own: &[Note]) -> Result<bool> {
+        if self.has_file {
             return Ok(true);
         }
+
+        let mut text = String::new();
+        self.append_attached(own, &mut text)?;
+        let folded = self.folded(&text);
+        Ok(self.wanted.iter().flatten().any(|pattern| fit(pattern, &text, &folded, &mut self.work).is_some()))
+    }
+
+    /// Whether a message with these notes matches all terms but the filters. A message without text and files never matches.
+    pub(super) fn matches(&mut self, user: &str, text: &str, own: &[Note]) -> Result<bool> {
+        self.work += text.len();
+        let is_of_author = self.author.iter().all(|author| author.as_str().eq_ignore_ascii_case(user));
+        if !is_of_author || ((text.is_empty() || self.has_file) && notes::files(own).is_empty()) {
+            return Ok(false);
+        }
+        if self.wanted.is_empty() && self.excluded.is_empty() {
+            return Ok(true);
+        }
+
         let (mut seen, named) = self.seen(text)?;
-        for file in files {
-            seen.to_mut().extend([BETWEEN, file.info.name.as_str()]);
+        if attached::is_any(own) {
+            self.append_attached(own, seen.to_mut())?;
         }
         let folded = self.folded(&seen);
         let folded_named = self.folded(&named);
 
-        let mut is_there =
-            |words: &String| has(&folded, words, &mut self.work) || has(&folded_named, words, &mut self.work);
-        if !self.phrases.iter().all(&mut is_there) || self.excluded.iter().any(is_there) {
-            return Ok(false);
-        }
-
         // The index finds a display name only by the beginnings of its words.
-        Ok(self.loose.iter().all(|word| {
-            fit(word, &seen, &folded, &mut self.work).is_some()
-                || fit(word, &named, &folded_named, &mut self.work) >= Some(Fit::Beginning)
-        }))
+        let mut is_there = |pattern: &Pattern| {
+            fit(pattern, &seen, &folded, &mut self.work).is_some()
+                || (!matches!(pattern, Pattern::Stem(_))
+                    && fit(pattern, &named, &folded_named, &mut self.work) >= Some(Fit::Beginning))
+        };
+        Ok(self.wanted.iter().all(|choices| choices.iter().any(&mut is_there)) && !self.excluded.iter().any(is_there))
     }
 }
 
-fn has(folded: &str, words: &str, work: &mut usize) -> bool {
-    // Each word of the text may be compared with the whole phrase.
-    *work += folded.len() * (1 + words.len() / PHRASE_BYTES_PER_UNIT);
-    contains_at_word_start(folded, words)
-}
-
-fn fit(word: &LooseWord, text: &str, folded: &str, work: &mut usize) -> Option<Fit> {
-    let spellings = word.spellings().count();
-    *work += spellings * folded.len() * (1 + word.folded().len() / PHRASE_BYTES_PER_UNIT);
-    if spellings > 1 && !text.is_ascii() {
-        *work += FOLD_WORK * folded.len().max(text.len());
-    }
-    word.fit(text, folded)
+fn fit(pattern: &Pattern, text: &str, folded: &str, work: &mut usize) -> Option<Fit> {
+    // Each word of the text may be compared with the whole pattern.
+    let comparison = folded.len() * (1 + pattern.text().len() / PHRASE_BYTES_PER_UNIT);
+    *work += match pattern {
+        Pattern::Phrase(_) => comparison,
+        Pattern::Stem(stem) => comparison + STEM_WORK * folded.matches(stem.prefix()).count(),
+        Pattern::Loose(word) => {
+            let spellings = word.spellings().count();
+            let is_folded_again = spellings > 1 && !text.is_ascii();
+            spellings * comparison + if is_folded_again { FOLD_WORK * folded.len().max(text.len()) } else { 0 }
+        }
+    };
+    pattern.fit(text, folded)
 }
 
 #[cfg(test)]

@@ -188,8 +188,7 @@ impl<'b> Best<'b> {
 
         walk.matcher.work = 0;
         let wish = Wish {
-            phrases: walk.matcher.phrases.clone(),
-            loose: walk.matcher.loose.clone(),
+            wanted: walk.matcher.wanted.clone(),
             addressee: walk.matcher.addressee(),
             author: walk.matcher.author.first().copied(),
             channel: walk.channel,
@@ -276,7 +275,7 @@ pub(super) fn find(store: &Overlay<'_>, reader: Reader<'_>, read: &FindMessages)
         best.offer(&mut walk, *id, None)?;
     }
     // The index would propose every message for a search such as `->`, and the scan reads them faster.
-    let is_signs = |term: &Term| term.words().is_some_and(|words| tokens(words).next().is_none());
+    let is_signs = |term: &Term| term.patterns().iter().any(|pattern| tokens(pattern.text()).next().is_none());
     let mut index =
         if read.terms.iter().any(is_signs) && read.terms.iter().all(is_signs) { None } else { usable_index(store)? };
     let mut from = read.resume.scanned_from;

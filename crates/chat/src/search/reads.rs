@@ -21,6 +21,10 @@ impl Read for ReadSearch {
 
     const COST: Cost = Cost::Search;
 
+    fn content_since(&self) -> u16 {
+        search::version_of(&self.terms)
+    }
+
     fn page_mut(&mut self) -> Option<&mut Page> {
         Some(&mut self.page)
     }
@@ -45,6 +49,10 @@ impl Read for FindMessages {
     type Output = Hits<Ranked>;
 
     const COST: Cost = Cost::Search;
+
+    fn content_since(&self) -> u16 {
+        search::version_of(&self.terms)
+    }
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Hits<Ranked>, Failure> {
         ranked::find(store, reader, self)

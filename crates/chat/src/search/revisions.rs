@@ -5,13 +5,15 @@
 //! - They are local to the node, and reach its disk in one batch with their entry.
 //! - They form a ring. An index that falls further behind is built anew.
 
-use crate::accounts;
+use crate::table::family::Family;
 use crate::table::kv::{ReadKv, Result, Table, WriteBatch};
-use crate::table::overlay::{decode, encode};
+use crate::table::overlay::{Overlay, decode, encode};
 use crate::table::{blocks, keys, notes};
+use crate::types::ids::FileId;
 use crate::types::names::UserName;
 use crate::types::notes::Note;
 use crate::types::time::Timestamp;
+use crate::{accounts, files};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -99,6 +101,11 @@ fn of_write(kv: &dyn ReadKv, (key, new): (&[u8], Option<&[u8]>), last: Timestamp
             };
             let user = keys::name_of(key, 0, UserName::new)?;
             Vec::from_iter((name(old()?.as_deref())? != name(new)?).then_some(Revision::Name(user)))
+        }
+        // An import attaches a file before it uploads the bytes.
+        _ if key.starts_with(Family::FileText.prefix()) && new.is_some() => {
+            let file = files::find(&Overlay::new(kv), FileId(keys::id_of(key)?))?;
+            Vec::from_iter(file.and_then(|file| file.message).map(Revision::Message))
         }
         _ => Vec::new(),
     })

@@ -4,7 +4,7 @@
 //! one channel reads only that channel.
 
 use super::matcher::{LOOKUP_WORK, Matcher};
-use super::{Term, channel_of};
+use super::{Term, attached, channel_of};
 use crate::channels;
 use crate::request::read::{Reader, Selection};
 use crate::table::failure::Failure;
@@ -33,7 +33,7 @@ const LOOKUPS_PER_SEEK: usize = 8;
 pub(super) struct Candidate {
     pub(super) id: Timestamp,
     pub(super) channel: ChannelName,
-    /// False if the block cannot tell, because the message was edited or deleted, or has files.
+    /// False if the block cannot tell, because the message was edited or deleted, or has attached texts.
     is_match: bool,
 }
 
@@ -88,7 +88,7 @@ impl<'w> Walk<'w> {
                 Some(channel) => self.step_in(channel, before)?,
                 None => self.step_in_all_channels(before)?,
             };
-            self.scan_files(before, &mut step)?;
+            self.scan_notes(before, &mut step)?;
             // The lookups get a budget of their own, so that the work of the step is not lost.
             let work_max = self.matcher.work + WORK_MAX;
             for candidate in step.found {
@@ -114,14 +114,13 @@ impl<'w> Walk<'w> {
         Ok(())
     }
 
-    /// Adds the messages of a step that a forwarded copy or the name of a file could make a hit. The blocks hold
-    /// neither.
-    /// Once its budget is spent, it adds every message with files, because the page can end at any candidate.
-    fn scan_files(&mut self, before: Option<Timestamp>, step: &mut Step) -> Result<()> {
+    /// Adds the messages of a step that a forwarded copy or an attached text could make a hit. The blocks hold neither.
+    /// Once its budget is spent, it adds every message with attached texts, because the page can end at any candidate.
+    fn scan_notes(&mut self, before: Option<Timestamp>, step: &mut Step) -> Result<()> {
         let after = step.last.map_or(self.after, |last| last.0.checked_sub(1).map(Timestamp));
         let page = Page { limit: PAGE_MAX, before, after, ascending: false };
         let work_max = self.matcher.work + WORK_MAX;
-        if self.matcher.needs_files() {
+        if self.matcher.needs_attached() {
             for (channel, ids) in &step.channels {
                 self.matcher.work += LOOKUP_WORK;
                 let read = |key: &[u8], value: &[u8]| Ok((keys::id_of(key)?, decode::<Vec<Note>>(key, value)?));
@@ -131,9 +130,8 @@ impl<'w> Walk<'w> {
                     false => scan::all(self.store.kv(), &keys::all_notes(channel, &page), read),
                 };
                 for (id, own) in all? {
-                    let files = notes::files(&own);
-                    let may_match =
-                        !files.is_empty() && (self.matcher.work >= work_max || self.matcher.may_match_by_name(files));
+                    let may_match = attached::is_any(&own)
+                        && (self.matcher.work >= work_max || self.matcher.may_match_by_attached(&own)?);
                     if may_match || own.contains(&Note::HasForward) {
                         step.found.push(Candidate { id, channel: channel.clone(), is_match: false });
                     }

@@ -64,6 +64,7 @@
 //! | `F` id | a file, without its parts; the total size of all files is under `F` alone |
 //! | `P` id, offset | the part of a file that begins there |
 //! | `K` id | the thumbnail of a file |
+//! | `S` `file-text`, id | the beginning of a text file, for the search |
 //! | `U` id | nothing: no message has this file yet |
 //! | `O` | the number of the oldest entry of the audit trail, once cluster version 10 has kept one for its age |
 //! | `Q` channel, id | the users whom the message mentions, so that retention finds their records |

@@ -1,5 +1,5 @@
-//! The settings of the whole team: its name, its default channels, the content of pushes and mails, link previews, calls
-//! and assistants.
+//! The settings of the whole team: its name, its default channels, the content of pushes and mails, link previews, calls,
+//! assistants, and the webhooks of members.
 
 use crate::accounts::grants::{self, AssistantPolicy};
 use crate::channels;
@@ -22,6 +22,7 @@ use serde::{Deserialize, Serialize};
 
 pub const DEFAULT_CHANNELS_MAX: usize = 20;
 const LINK_PREVIEWS: &[u8] = Family::LinkPreviews.prefix();
+const MEMBER_WEBHOOKS: &[u8] = Family::MemberWebhooks.prefix();
 const CALL_SERVICE: &[u8] = Family::CallService.prefix();
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,6 +49,8 @@ pub enum TeamChange {
     LinkPreviews(bool),
     Calls(CallService),
     Assistants(AssistantPolicy),
+    /// Whether members may create webhooks. It needs cluster version 14.
+    MemberWebhooks(bool),
 }
 
 /// Idempotent. Existing accounts keep their channels.
@@ -66,7 +69,8 @@ impl ChangeTeam {
             TeamChange::HidesMailText(_)
             | TeamChange::LinkPreviews(_)
             | TeamChange::Calls(_)
-            | TeamChange::Assistants(_) => {}
+            | TeamChange::Assistants(_)
+            | TeamChange::MemberWebhooks(_) => {}
             TeamChange::DefaultChannels(names) => {
                 team.default_channels = channels::public_keys(store, &names[..names.len().min(DEFAULT_CHANNELS_MAX)])?;
             }
@@ -88,6 +92,10 @@ impl Operation for ChangeTeam {
         whole_request(b"ChangeTeam", self)
     }
 
+    fn content_since(&self) -> u16 {
+        if matches!(*self.change, TeamChange::MemberWebhooks(_)) { 14 } else { 0 }
+    }
+
     fn right(&self) -> Right<'_> {
         Right::Admin
     }
@@ -105,6 +113,7 @@ impl Operation for ChangeTeam {
                 context.store.set(LINK_PREVIEWS.to_vec(), are_on.then(Vec::new));
                 jobs::begin(context, JobName::Posts)?;
             }
+            TeamChange::MemberWebhooks(are_on) => context.store.set(MEMBER_WEBHOOKS.to_vec(), are_on.then(Vec::new)),
             TeamChange::Calls(service) => context.store.put(CALL_SERVICE.to_vec(), encode(service)),
             TeamChange::Assistants(policy) => context.store.put(grants::POLICY.to_vec(), encode(policy)),
             TeamChange::Name(_) | TeamChange::DefaultChannels(_) | TeamChange::HidesPushText(_) => {
@@ -185,6 +194,20 @@ impl Read for ReadHasPreviews {
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<bool, Failure> {
         Ok(has_previews(store)?)
+    }
+}
+
+/// Whether members may create webhooks.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadMemberWebhooks;
+
+impl Read for ReadMemberWebhooks {
+    type Output = bool;
+
+    const COST: Cost = Cost::Record;
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<bool, Failure> {
+        Ok(store.has(MEMBER_WEBHOOKS)?)
     }
 }
 

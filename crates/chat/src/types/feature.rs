@@ -31,6 +31,8 @@ pub enum Feature {
     Suspensions,
     /// The creator of a public channel removes its members, as that of a private one does.
     CreatorsRemove,
+    /// A reaction puts its message on a list of the author.
+    ReactionLists,
 }
 
 impl Feature {
@@ -39,7 +41,7 @@ impl Feature {
         match self {
             Self::LogReports | Self::ExpiredThreads | Self::ExplicitChannels | Self::GuardedPeerPorts => 14,
             Self::AcknowledgementTimeouts | Self::RestartedPolicies | Self::OwnEnds | Self::KeywordsInReplies => 14,
-            Self::Suspensions | Self::ReviewsOfMembers | Self::CreatorsRemove => 14,
+            Self::Suspensions | Self::ReviewsOfMembers | Self::CreatorsRemove | Self::ReactionLists => 14,
         }
     }
 

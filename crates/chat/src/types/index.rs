@@ -2,7 +2,7 @@
 
 use crate::types::names::{ChannelName, UserName};
 use crate::types::time::Timestamp;
-use lockstep_text::LooseWord;
+use lockstep_text::Pattern;
 use serde::{Deserialize, Serialize};
 
 /// The place of a message among the hits of a search. The highest rank comes first.
@@ -36,9 +36,8 @@ pub struct Coverage {
 /// The conditions of a search that an index can use. It may ignore any of them but `before`.
 #[derive(Debug, Default)]
 pub struct Wish<'w> {
-    /// Folded.
-    pub phrases: Vec<String>,
-    pub loose: Vec<LooseWord>,
+    /// A hit fits at least one pattern of each list.
+    pub wanted: Vec<Vec<Pattern>>,
     /// A hit mentions this user, or is in one of the direct conversations of `private`.
     pub addressee: Option<&'w UserName>,
     pub author: Option<&'w UserName>,

@@ -139,6 +139,24 @@ checked_text! {
     valid: |text| is_line_in_chars(text, PURPOSE_CHARS_MAX),
     error: ("purpose", "a purpose has 1 to 250 characters, and no line breaks"),
 }
+
+/// The text of a file passes through the log, where posts wait behind it.
+pub const FILE_TEXT_BYTES_MAX: usize = 128 << 10;
+
+checked_text! {
+    /// 1 byte to 128 KiB of text. It has no NUL character, which marks a binary file.
+    FileText,
+    valid: |text| (1..=FILE_TEXT_BYTES_MAX).contains(&text.len()) && !text.contains('\0'),
+    error: ("text", "must have 1 byte to 128 KiB, and no NUL character"),
+}
+
+impl FileText {
+    /// The beginning of a decoded file. `None` if the file is binary or empty.
+    pub fn beginning_of(decoded: &str) -> Option<Self> {
+        Self::new(&decoded[..decoded.floor_char_boundary(FILE_TEXT_BYTES_MAX)]).ok()
+    }
+}
+
 checked_text! {
     /// The argon2 hash of a password in the PHC format, which is visible ASCII.
     Password,

@@ -233,6 +233,8 @@ pub enum Kept {
     Voters,
     #[error("a member makes at most 1,000 channels private; ask an admin to do it")]
     MadePrivate,
+    #[error("at most 200 people follow all threads of a channel; follow single threads instead")]
+    ThreadFollowers,
 }
 
 impl From<PeopleRefusal> for Refusal {

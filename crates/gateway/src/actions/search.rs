@@ -98,6 +98,10 @@ pub async fn terms_of(
     zone: &TimeZone,
     matching: Matching,
 ) -> Result<(Vec<Term>, Period), ApiError> {
+    let matching = match matching {
+        Matching::Inflected(_) if !context.api.service.finds_word_forms().await? => Matching::Loose,
+        matching => matching,
+    };
     let searcher =
         Searcher { me: &|| context.me(), direct_name: names::direct_name, zone, now: wall_clock::now(), matching };
     let (terms, period) = search_terms::terms(&replaced(context, &narrowed(typed)).await?, &searcher)?;

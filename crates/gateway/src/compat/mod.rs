@@ -8,8 +8,8 @@ mod v13;
 use crate::error::ServiceError;
 use crate::service::ClientService;
 use crate::service::pages::Reading;
-use lockstep_chat::{TypedRead, TypedWrite};
-use lockstep_protocol::operation::OperationError;
+use lockstep_chat::{Proof, TypedRead, TypedWrite};
+use lockstep_protocol::operation::{OperationError, ScopedKey};
 
 /// A read whose data the previous cluster version cannot have.
 pub trait EmptyBefore {}
@@ -18,6 +18,19 @@ impl ClientService {
     /// For a limit that the previous cluster version does not know, and so does not enforce.
     pub async fn write_as_operator_if_known(&self, write: impl TypedWrite) -> Result<(), ServiceError> {
         match self.write_as_operator(write).await {
+            Err(ServiceError::Operation(OperationError::UpgradeUnfinished)) => Ok(()),
+            result => result.map(drop),
+        }
+    }
+
+    /// For a write that its caller can do without.
+    pub(crate) async fn write_if_known(
+        &self,
+        owner: ScopedKey,
+        proof: Proof,
+        write: impl TypedWrite,
+    ) -> Result<(), ServiceError> {
+        match self.write(owner, proof, write).await {
             Err(ServiceError::Operation(OperationError::UpgradeUnfinished)) => Ok(()),
             result => result.map(drop),
         }

@@ -11,8 +11,8 @@ use crate::upkeep::risks::RiskFacts;
 use crate::upkeep::rotation::Rotation;
 use lockstep_chat::{
     Account, By, ChangePeople, Listing, PersonChange, ReadAccessDigest, ReadDeletedChannels, ReadLacksAccounts,
-    ReadListings, ReadNamesakes, ReadPauses, ReadProviderUsers, ReadSuspensions, ReadUnreadThreads, ReadWithheld,
-    SuspendedAccount, SuspensionReason, Suspensions, Timestamp, UnblockUser, UserName,
+    ReadListings, ReadMemberWebhooks, ReadNamesakes, ReadPauses, ReadProviderUsers, ReadSuspensions, ReadUnreadThreads,
+    ReadWithheld, SuspendedAccount, SuspensionReason, Suspensions, Timestamp, UnblockUser, UserName,
 };
 use lockstep_protocol::operation::OperationError;
 use std::collections::BTreeSet;
@@ -28,6 +28,8 @@ impl EmptyBefore for By<ReadProviderUsers> {}
 impl EmptyBefore for By<ReadPauses> {}
 /// Version 13 deletes no channels.
 impl EmptyBefore for By<ReadDeletedChannels> {}
+/// In version 13, only admins create webhooks.
+impl EmptyBefore for By<ReadMemberWebhooks> {}
 /// In version 13, only the inbox has unread replies.
 impl EmptyBefore for By<ReadUnreadThreads> {}
 
@@ -42,6 +44,11 @@ impl ClientService {
             Err(ServiceError::Operation(OperationError::UpgradeUnfinished)) => Ok(false),
             result => result.map(|_| true),
         }
+    }
+
+    /// The search of version 13 has no stemmer.
+    pub(crate) async fn finds_word_forms(&self) -> Result<bool, ServiceError> {
+        self.has_suspensions().await
     }
 
     /// Version 13 suspends nobody, but it withholds the access of the people whom SCIM has deactivated.

@@ -4,13 +4,13 @@
 //! So its address and its role do not matter. A person may have it from an earlier release, and still use its tokens. So
 //! each new webhook checks the account for ways in.
 
-use super::ClientService;
+use super::{ClientService, operator};
 use crate::auth::secrets;
 use crate::error::{ApiError, ServiceError};
 use crate::headers::scoped_key;
 use lockstep_chat::{
-    AccountAttribute, AccountKind, AddUser, By, Caller, Invalid, Profile, Proof, ReadAccess, ReadSignIn, ReadTokens,
-    Refusal, SetAccountAttribute, Token, TokenKind, TypedWrite, UserName,
+    AccountAttribute, AccountKind, AddUser, By, Caller, Invalid, Profile, Proof, ReadAccess, ReadMemberWebhooks,
+    ReadSignIn, ReadTokens, Refusal, SetAccountAttribute, Token, TokenKind, TypedWrite, UserName,
 };
 use lockstep_protocol::operation::OperationError;
 
@@ -54,6 +54,11 @@ impl ClientService {
 
     pub async fn is_webhook_account_taken(&self) -> Result<bool, ServiceError> {
         Ok(self.webhook_account().await?.is_some_and(|state| state.is_of_person()))
+    }
+
+    /// Whether members may create webhooks, which post under their own accounts instead.
+    pub async fn allows_member_webhooks(&self) -> Result<bool, ServiceError> {
+        self.read_or_empty(By { caller: operator::caller(), read: ReadMemberWebhooks }).await
     }
 
     /// Makes sure that the account exists, and is a bot's. The audit trail names `admin`.

@@ -114,6 +114,8 @@ pub fn search(random: &mut Rng, last: Timestamp) -> FindMessages {
         4 if place > 0 => [Term::ToMe, Term::HasLink][random.usize(..2)].clone(),
         5..7 => Term::Loose(phrase(random)),
         7 => Term::Loose(["müller", "mueller", "muel", "volcano", "eploy", "velace"][random.usize(..6)].into()),
+        8 => Term::AnyOf(vec![Wording::Words(phrase(random)), Wording::Loose(phrase(random))]),
+        9 => Term::AnyOf(vec![Wording::FormOf { word: phrase(random), language: "en".into() }]),
         _ => Term::Words(phrase(random)),
     });
     let read = search_for(terms.collect(), [2, 20, 20][random.usize(..3)]);

@@ -48,6 +48,7 @@ pub async fn preload(shared: &Rc<Shared>, plan: &Plan) -> Result<(), LabError> {
 
 /// The warm-up and the measured time, with the same clients.
 pub async fn measure(shared: &Rc<Shared>, plan: &Plan) -> Result<Measured, LabError> {
+    complain("lockstep: the load begins");
     let begin = Instant::now();
     let window = begin + plan.warm_up..begin + plan.warm_up + plan.lasts;
     let violations = std::mem::take(&mut shared.tally.borrow_mut().violations);

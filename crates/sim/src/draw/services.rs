@@ -16,6 +16,7 @@ impl Dice<'_> {
             TeamChange::HidesPushText(self.bool()),
             TeamChange::HidesMailText(self.bool()),
             TeamChange::LinkPreviews(self.bool()),
+            TeamChange::MemberWebhooks(self.bool()),
             TeamChange::Calls(self.pick(&[CallService::Off, CallService::BuiltIn, CallService::Link(self.word())])),
             TeamChange::Assistants(self.pick(&[AssistantPolicy::Off, AssistantPolicy::Only(vec![self.word()])])),
         )

@@ -71,7 +71,7 @@ draws! {
         Some(FollowThread { thread: (targets.message)(rng), is_followed: rng.bool() }.into())
     },
     SetLevel: 1 => |rng, targets| {
-        let level = [Level::Mentions, Level::All, Level::Mute][rng.usize(0..3)];
+        let level = [Level::Mentions, Level::All, Level::Mute, Level::AllWithReplies][rng.usize(0..4)];
         Some(SetLevel { channel: targets.channel.clone(), level }.into())
     },
     MarkItems: 1 => |rng, targets| {

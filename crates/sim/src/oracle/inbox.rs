@@ -135,6 +135,7 @@ impl Oracle {
     }
 
     /// People follow a thread that they began, answered or were named in, and all threads of a direct conversation.
+    /// A member can choose to follow all threads of a channel.
     pub(super) fn follow_after_reply(&mut self, index: Index, id: Timestamp) -> Option<()> {
         let reply = self.messages.get(&id)?;
         let inboxes = &self.inboxes;
@@ -144,6 +145,10 @@ impl Oracle {
         let channel = &reply.message.channel;
         let mut people = [reply.mentions.clone(), vec![reply.message.user.clone()]].concat();
         people.extend(if channel.is_direct() { self.access.members(channel, index) } else { Vec::new() });
+        people.extend(self.access.members(channel, index).into_iter().filter(|user| {
+            inboxes.conversations.at(user, channel, index).level == Level::AllWithReplies
+                && inboxes.threads.at(user, &thread, index).unfollowed_at.is_none()
+        }));
         let mut earlier = self.messages.range(..id).map(|(_, posted)| posted);
         if !earlier.any(|posted| posted.thread.is_some_and(|(of, _)| of == thread)) {
             let named = inboxes.candidates(first).into_iter();
@@ -259,7 +264,10 @@ impl Oracle {
                 Reason::Everyone,
                 !channel.is_direct() && reaches_members && value_at(&posted.calls_everyone, at) == Some(&true),
             ),
-            (Reason::Channel, reaches_members && state.level == Level::All && id > state.chosen_at),
+            (
+                Reason::Channel,
+                reaches_members && matches!(state.level, Level::All | Level::AllWithReplies) && id > state.chosen_at,
+            ),
         ];
         let is_heard = state.level != Level::Mute && id > state.unmuted_at;
         reasons.into_iter().find(|(_, holds)| *holds && is_heard).map(|(reason, _)| reason)

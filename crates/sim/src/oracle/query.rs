@@ -29,6 +29,7 @@ fn has_all(message: &Message, terms: &[Term]) -> bool {
         | Term::Saved
         | Term::ToMe
         | Term::Loose(_)
+        | Term::AnyOf(_)
         | Term::Among(_) => unreachable!("the simulator does not draw these terms"),
     };
     text.len() > 1 && terms.iter().all(has)

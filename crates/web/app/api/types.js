@@ -1319,7 +1319,7 @@
  */
 
 /**
- * @typedef {"all" | "mentions" | "mute"} Level
+ * @typedef {"all" | "all_with_replies" | "mentions" | "mute"} Level
  */
 
 /**
@@ -1492,6 +1492,7 @@
 
 /**
  * @typedef {{
+ *   forms?: Array<string>,
  *   has_more: boolean,
  *   messages: Array<Message>,
  *   next?: string | null,
@@ -1671,6 +1672,12 @@
  *   rotation?: Rotation | null,
  *   time_zone?: string | null,
  * }} NewOnCallTeam
+ */
+
+/**
+ * @typedef {{
+ *   password?: string | null,
+ * }} NewOwnWebhook
  */
 
 /**
@@ -2744,6 +2751,7 @@
  *   default_channels: Array<string>,
  *   link_previews: boolean,
  *   mail_text: boolean,
+ *   member_webhooks: boolean,
  *   name?: string | null,
  *   on_call?: boolean,
  *   push_text: boolean,
@@ -2757,6 +2765,7 @@
  *   default_channels?: Array<string> | null,
  *   link_previews?: boolean | null,
  *   mail_text?: boolean | null,
+ *   member_webhooks?: boolean | null,
  *   name?: string | null,
  *   push_text?: boolean | null,
  * }} TeamPatch

@@ -112,6 +112,9 @@ export const countIn = (key) => summary.value ? counts.value.get(key) ?? 0 : men
 /** @param {string} key @returns {Level} */
 export const levelOf = (key) => summary.value?.levels[key] ?? "mentions";
 
+/** Whether each message of a conversation reaches the inbox. @param {string} key */
+export const hearsAll = (key) => ["all", "all_with_replies"].includes(levelOf(key));
+
 /** For a write that does not wait offline. Gives whether it succeeded. @param {() => Promise<unknown>} write */
 export async function changeInbox(write) {
   const isStored = await write().then(() => true, (error) => void notify(reasonOf(error)));

@@ -4,7 +4,7 @@ import { mentioned } from "../text/plain.js";
 import { isDirect } from "./channels.js";
 import { connection } from "./connection.js";
 import { meansMe } from "./groups.js";
-import { levelOf } from "./inbox.js";
+import { hearsAll } from "./inbox.js";
 import { me } from "./session.js";
 /** @import { Event, Message } from "../api/types.js" */
 
@@ -14,4 +14,4 @@ export const mentionsMe = ({ text, user }) => mentioned(text).some((name) => mea
 /** The cluster decides. This only saves a read for most messages. @param {Message} message @param {Event} event */
 export const mayBeForMe = ({ user, channel, thread, text }, { for_you }) =>
   user !== me() && ((connection.peek().isJoined ? Boolean(for_you) : Boolean(thread)) || isDirect(channel) ||
-    levelOf(channel) === "all" || /[@＠!](channel|here|everyone|group)/i.test(text) || mentionsMe({ text }));
+    hearsAll(channel) || /[@＠!](channel|here|everyone|group)/i.test(text) || mentionsMe({ text }));

@@ -151,10 +151,12 @@ impl Soak {
              --gateway https://chat.example.com --clients {PEOPLE} --follow {PEOPLE} --rate {OPERATIONS_A_SECOND} \
              --preload 50 --seconds {seconds}"
         );
-        let people =
-            std::thread::spawn(move || Ended::of(&mut shell(&format!("{bench} 2>bench.log || cat bench.log"))));
+        let log = format!("bench-{round}.log");
+        let logged = format!("{bench} 2>{log} || cat {log}");
+        let people = std::thread::spawn(move || Ended::of(&mut shell(&logged)));
 
-        std::thread::sleep(length / 4);
+        // The benchmark survives a failover only after it has opened its streams.
+        until(&format!("cat {log}"), "the load begins");
         self.report("trigger", round);
         self.upload(round);
         self.kill_and_start();

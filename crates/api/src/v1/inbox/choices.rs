@@ -8,11 +8,13 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 /// `mentions` also has direct messages, followed threads and `@channel`. `mute` has only mentions by name.
+/// `all_with_replies` is like `all`, and also follows each thread from its next reply on.
 #[derive(Clone, Copy, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 #[schema(as = Level)]
 pub(super) enum LevelJson {
     All,
+    AllWithReplies,
     Mentions,
     Mute,
 }
@@ -21,6 +23,7 @@ impl From<Level> for LevelJson {
     fn from(level: Level) -> Self {
         match level {
             Level::All => Self::All,
+            Level::AllWithReplies => Self::AllWithReplies,
             Level::Mentions => Self::Mentions,
             Level::Mute => Self::Mute,
         }
@@ -31,6 +34,7 @@ impl From<LevelJson> for Level {
     fn from(level: LevelJson) -> Self {
         match level {
             LevelJson::All => Self::All,
+            LevelJson::AllWithReplies => Self::AllWithReplies,
             LevelJson::Mentions => Self::Mentions,
             LevelJson::Mute => Self::Mute,
         }
@@ -57,7 +61,7 @@ impl JsonBody for Choice {
 
 impl Endpoint for Choose {
     const SPEC: Spec = Spec::new("set_level", Method::PUT, "/v1/channels/{channel}/notifications", Rights::All)
-        .errors(&[Code::ChannelNotFound])
+        .errors(&[Code::ChannelNotFound, Code::TooManyKept])
         .answer_bytes(0);
     type Body = Choice;
     type Answer<'a> = Choice;

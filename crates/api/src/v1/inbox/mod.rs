@@ -9,7 +9,7 @@ pub(super) use summary::InboxSummary;
 
 use super::paging::Place;
 use actix_web::http::Method;
-use lockstep_chat::{Annotated, Invalid, Mark, MessagePage, ReadInbox, ReadMarked, ReadMentions, Reason};
+use lockstep_chat::{Annotated, Invalid, Mark, MessagePage, ReadInbox, ReadMarked, ReadMentions, ReadReacted, Reason};
 use lockstep_gateway::endpoint::parameters::Value;
 use lockstep_gateway::endpoint::values::{Cursor, Limit};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Route, Spec, parameters};
@@ -49,6 +49,7 @@ pub enum OwnList {
     Done,
     Threads,
     Mentions,
+    Reactions,
 }
 
 impl OwnList {
@@ -73,12 +74,19 @@ impl Value for OwnList {
             "saved" => Ok(Self::Saved),
             "done" => Ok(Self::Done),
             "mentions" => Ok(Self::Mentions),
-            _ => Err(Invalid::new(name, "must be new, saved, done or mentions").into()),
+            "reactions" => Ok(Self::Reactions),
+            _ => Err(Invalid::new(name, "must be new, saved, done, mentions or reactions").into()),
         }
     }
 
     fn schema() -> ObjectBuilder {
-        ObjectBuilder::new().schema_type(Type::String).enum_values(Some(["new", "saved", "done", "mentions"]))
+        ObjectBuilder::new().schema_type(Type::String).enum_values(Some([
+            "new",
+            "saved",
+            "done",
+            "mentions",
+            "reactions",
+        ]))
     }
 }
 
@@ -86,6 +94,7 @@ parameters! {
     /// Reads the messages that are new for the caller, newest first, in pages.
     pub(super) struct Inbox {
         /// `saved` and `done` have the messages that the caller has marked so. `mentions` also has those that were read.
+        /// `reactions` has the caller's own messages to which others have reacted, the latest reaction first.
         list: OwnList,
         /// Only new messages with one of these reasons. Send it with each page.
         reason: Vec<Reason>,
@@ -129,6 +138,12 @@ impl Inbox {
             OwnList::Saved => context.read_own(ReadMarked { user, mark: Mark::Saved, limit, before }).await?,
             OwnList::Done => context.read_own(ReadMarked { user, mark: Mark::Done, limit, before }).await?,
             OwnList::Mentions => context.read_own(ReadMentions { user, limit, before }).await?,
+            OwnList::Reactions => {
+                // This list is not in the order of the ids, so the next page begins at the time of a reaction.
+                let Annotated { page, by_id } = context.read_own(ReadReacted { user, limit, before }).await?;
+                let last = page.messages.last().and_then(|last| by_id.get(&last).copied());
+                MessagePage { stopped_at: page.stopped_at.or(last), ..page }
+            }
         };
         Ok(Annotated { page, by_id: BTreeMap::new() })
     }

@@ -4,12 +4,12 @@
 //! the window's other hits, so posts and edits make no page repeat or skip one. The next window follows them. A score
 //! depends only on its own message, because statistics of the index would differ by node, and tell of private texts.
 
-use super::Search;
+use super::{Search, forms};
 use crate::v1::paging::{PageJson, Place, Ranking};
 use lockstep_chat::{FindMessages, Hits, Message, MessageList, MessagePage, Note, Notes, PAGE_BYTES_MAX, Term};
 use lockstep_gateway::endpoint::{Answered, Context, Reply};
 use lockstep_gateway::error::ApiError;
-use lockstep_text::{Fit, LooseWord, contains_at_word_start, fold, parse};
+use lockstep_text::{Fit, LooseWord, Pattern, contains_at_word_start, fold, parse};
 use std::cmp::Reverse;
 
 const WINDOW_HITS_MAX: usize = 200;
@@ -25,12 +25,14 @@ const NEARNESS_POINTS: usize = 50;
 /// Each 25 characters cost a point.
 const BREVITY_POINTS: usize = 40;
 
-/// The text, the names of the files and a forwarded copy, without markup.
+/// The text, the names of the files, the options of a poll and a forwarded copy, without markup.
 fn scored_text(text: &str, notes: &[Note]) -> String {
     let mut pieces = vec![text];
     for note in notes {
         if let Note::Files(files) = note {
             pieces.extend(files.iter().map(|file| file.info.name.as_str()));
+        } else if let Note::Poll(poll) = note {
+            pieces.extend(poll.terms.options.iter().map(|option| option.as_str()));
         } else if let Note::Forward(forward) = note {
             pieces.push(forward.text.as_str());
         }
@@ -40,26 +42,40 @@ fn scored_text(text: &str, notes: &[Note]) -> String {
     parse(&String::from_iter(letters.take(SCORED_CHARS_MAX))).plain()
 }
 
-fn score(words: &[LooseWord], text: &str) -> usize {
+/// The alternatives of a term. A phrase scores as a loose word does, which tells a whole word from a beginning.
+fn choices_of(term: &Term) -> Vec<Pattern> {
+    let scored = |pattern| match pattern {
+        Pattern::Phrase(words) => Pattern::Loose(LooseWord::new(&words)),
+        other @ (Pattern::Loose(_) | Pattern::Stem(_)) => other,
+    };
+    term.patterns().into_iter().map(scored).collect()
+}
+
+fn score(wanted: &[Vec<Pattern>], text: &str) -> usize {
     let folded = fold(text);
     let mut points = BREVITY_POINTS.saturating_sub(text.chars().count() / 25);
-    for word in words {
-        points += match word.fit(text, &folded) {
+    for choices in wanted {
+        points += match choices.iter().filter_map(|pattern| pattern.fit(text, &folded)).max() {
             Some(Fit::Whole) => 300,
             Some(Fit::Beginning) => 200,
             Some(Fit::Inside) => 100,
             None => 0,
         };
     }
-    if words.len() < 2 {
+    if wanted.len() < 2 {
         return points;
     }
 
-    if contains_at_word_start(&folded, &Vec::from_iter(words.iter().map(LooseWord::folded)).join(" ")) {
+    let typed = Vec::from_iter(wanted.iter().filter_map(|choices| choices.first()).map(Pattern::text));
+    if contains_at_word_start(&folded, &typed.join(" ")) {
         points += PHRASE_POINTS;
     }
-    let place = |word: &LooseWord| word.spellings().find_map(|spelling| folded.find(spelling));
-    let places: Vec<usize> = words.iter().map(place).collect::<Option<_>>().unwrap_or_default();
+    let place_of = |pattern: &Pattern| match pattern {
+        Pattern::Loose(word) => word.spellings().find_map(|spelling| folded.find(spelling)),
+        Pattern::Phrase(_) | Pattern::Stem(_) => folded.find(pattern.text()),
+    };
+    let places: Vec<usize> =
+        wanted.iter().map(|choices| choices.iter().find_map(place_of)).collect::<Option<_>>().unwrap_or_default();
     if let (Some(first), Some(last)) = (places.iter().min(), places.iter().max()) {
         points += NEARNESS_POINTS.saturating_sub((last - first) / 4);
     }
@@ -85,14 +101,14 @@ impl Window {
 
     /// The sort is stable, so the newest of equal hits stays first.
     fn sort(&mut self, terms: &[Term]) {
-        let words = Vec::from_iter(terms.iter().filter_map(Term::words).map(LooseWord::new));
-        if words.is_empty() {
+        let wanted = Vec::from_iter(terms.iter().map(choices_of).filter(|choices| !choices.is_empty()));
+        if wanted.is_empty() {
             return;
         }
 
         self.messages.sort_by_cached_key(|message| {
             let notes = self.notes.get(&message.id).map(Vec::as_slice).unwrap_or_default();
-            Reverse(score(&words, &scored_text(message.text.as_str(), notes)))
+            Reverse(score(&wanted, &scored_text(message.text.as_str(), notes)))
         });
     }
 }
@@ -142,9 +158,10 @@ pub(super) async fn answer(context: &Context<'_>, mut ranking: Ranking) -> Answe
     };
 
     let has_more = ranking.has_older || !ranking.rest.is_empty();
-    let next = if has_more { Place::Relevant(ranking).encode() } else { None };
     let page = MessagePage { notes, ..MessagePage::new(MessageList::AcrossChannels(messages), has_more) };
-    Reply::of(&PageJson::of(&page, next))
+    let forms = forms::of(&page, &ranking.read.terms);
+    let next = if has_more { Place::Relevant(ranking).encode() } else { None };
+    Reply::of(&PageJson::of(&page, next).with_forms(forms))
 }
 
 #[cfg(test)]
@@ -153,7 +170,7 @@ mod tests {
 
     #[test]
     fn whole_words_phrases_nearness_and_brevity_raise_the_score() {
-        let words = ["budget", "plan"].map(LooseWord::new);
+        let words = ["budget", "plan"].map(|word| choices_of(&Term::Words(word.into())));
         let best_first = [
             "the *budget* plan",
             "plan the budget",

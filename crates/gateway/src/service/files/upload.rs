@@ -9,7 +9,11 @@ use crate::service::ClientService;
 use bytes::{Bytes, BytesMut};
 use futures_util::future::join_all;
 use lockstep_actors::files::{FileAnswer, FileRequest};
-use lockstep_chat::{Caller, CopyName, FileId, Manifest, PIECE_BYTES, PieceHash, Proof, Refusal, SealFile};
+use lockstep_chat::{
+    AddFileText, Caller, CopyName, FILE_TEXT_BYTES_MAX, FileId, FileText, Manifest, PIECE_BYTES, PieceHash, Proof,
+    Refusal, SealFile,
+};
+use lockstep_parse::encodings;
 use lockstep_protocol::ids::Address;
 use lockstep_protocol::operation::{IdempotencyKey, OperationError, Receipt, ScopedKey};
 use lockstep_protocol::walls::{self, Wall};
@@ -36,6 +40,8 @@ pub struct Upload {
     sealed: Option<CopyName>,
     /// The beginning of the next piece.
     piece: BytesMut,
+    /// The beginning of the file, if it is a text.
+    text: Option<FileText>,
     in_flight: VecDeque<JoinHandle<Result<(), ServiceError>>>,
 }
 
@@ -70,6 +76,7 @@ impl Upload {
             caller: None,
             sealed,
             piece: BytesMut::new(),
+            text: None,
             in_flight: VecDeque::new(),
         }
     }
@@ -103,6 +110,10 @@ impl Upload {
     async fn end_piece(&mut self) -> Result<(), ServiceError> {
         let bytes = std::mem::take(&mut self.piece).freeze();
         let number = self.manifest.bytes / PIECE_BYTES;
+        if number == 0 && self.manifest.generation == 0 {
+            // UTF-16 takes two bytes for each byte of an ASCII text.
+            self.text = FileText::beginning_of(&encodings::lossy(&bytes[..bytes.len().min(2 * FILE_TEXT_BYTES_MAX)]));
+        }
         self.manifest.bytes = self.manifest.bytes.saturating_add(u32::try_from(bytes.len()).unwrap_or(u32::MAX));
         self.manifest.hashes.push(PieceHash::of(&bytes));
         if self.sealed.is_none() {
@@ -128,16 +139,30 @@ impl Upload {
             self.end_piece().await?;
         }
         self.wait_until_in_flight(0).await?;
-        match self.sealed {
-            Some(name) if name.at(0) == self.manifest.name() => Ok(None),
-            Some(_) => Err(ServiceError::Operation(OperationError::KeyReused)),
+        let receipt = match self.sealed {
+            Some(name) if name.at(0) == self.manifest.name() => None,
+            Some(_) => return Err(ServiceError::Operation(OperationError::KeyReused)),
             // A task of its own goes on when the client leaves. Otherwise flushed copies could stay that no limit counts.
             None => {
                 let sealing = spawn(self.transfer.clone().seal(self.manifest.clone(), caller.clone()));
-                sealing.await.map_err(|_| ServiceError::Internal("the seal of a file was cancelled"))?.map(Some)
+                Some(sealing.await.map_err(|_| ServiceError::Internal("the seal of a file was cancelled"))??)
             }
+        };
+
+        // Only the seal proves that the file has these bytes. A repeated upload adds a text that is still missing.
+        if let Some(text) = self.text.take()
+            && let Err(error) = self.transfer.add_text(text, caller).await
+        {
+            log::warn!("file {} is stored, but the search will not find its text: {error:?}", self.manifest.id.0);
         }
+        Ok(receipt)
     }
+}
+
+/// For a write that changes nothing when it is repeated.
+fn fresh_scoped_key(caller: &Caller) -> Result<ScopedKey, ServiceError> {
+    let key = IdempotencyKey::new(&fresh_key()).map_err(|_| ServiceError::Internal("a fresh key is invalid"))?;
+    Ok(ScopedKey { user: caller.user.clone(), key })
 }
 
 impl Drop for Upload {
@@ -234,6 +259,17 @@ impl Transfer {
         Err(refused(Refusal::FileNotCopied(self.id)))
     }
 
+    /// A failover aborts a write, so it is tried again.
+    async fn add_text(&self, text: FileText, caller: &Caller) -> Result<(), ServiceError> {
+        let add = AddFileText { id: self.id, text, is_operator: caller.proof == Proof::Operator };
+        let write = async || self.service.write_if_known(fresh_scoped_key(caller)?, caller.proof, add.clone()).await;
+        if write().await.is_ok() {
+            return Ok(());
+        }
+        sleep(RETRY).await;
+        write().await
+    }
+
     /// `None` if another try may succeed.
     async fn write_seal(
         &self,
@@ -243,9 +279,7 @@ impl Transfer {
     ) -> Result<Option<Receipt>, ServiceError> {
         let seal =
             SealFile { manifest: manifest.clone().into(), holders, is_operator: caller.proof == Proof::Operator };
-        // The same manifest again changes nothing, so each try may have a key of its own.
-        let key = IdempotencyKey::new(&fresh_key()).map_err(|_| ServiceError::Internal("a fresh key is invalid"))?;
-        match self.service.write(ScopedKey { user: caller.user.clone(), key }, caller.proof, seal).await {
+        match self.service.write(fresh_scoped_key(caller)?, caller.proof, seal).await {
             Err(ServiceError::Operation(
                 OperationError::Refused(Refusal::FileNotCopied(_)) | OperationError::Aborted,
             )) => Ok(None),

@@ -10,7 +10,7 @@ import { chosenChip, Combobox } from "../ui/combobox.js";
 export function ChannelPicker({ label, chosen, onChange, find = matchChannels }) {
   const chip = (/** @type {string} */ key) => {
     const remove = () => onChange(chosen.filter((other) => other !== key));
-    return chosenChip({ key, name: labelOf(key), remove, class: "pick admin-pick" }, channelLine(key));
+    return chosenChip({ key, name: labelOf(key), remove, class: "pick channel-pick" }, channelLine(key));
   };
   return h(Combobox, {
     label,

@@ -87,6 +87,18 @@ export function Team() {
   return [
     setting(t("Team"), null, basics(team, save)),
     setting(t("Privacy"), t("The data that may leave your server."), privacy(team, save)),
+    setting(
+      t("Webhooks"),
+      null,
+      h(Setting, {
+        name: "member_webhooks",
+        kind: "switch",
+        label: t("Let members create webhooks"),
+        hint: t("A member's webhook posts in their name. Existing ones keep working if you turn this off."),
+        value: team.member_webhooks,
+        save: (member_webhooks) => save({ member_webhooks }),
+      }),
+    ),
     "assistants" in team && h(Assistants, { saved: team.assistants, save: (assistants) => save({ assistants }) }),
     "calls" in team && h(Calls, { saved: team.calls, save: (calls) => save({ calls }) }),
   ];

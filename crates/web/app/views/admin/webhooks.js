@@ -2,17 +2,15 @@
 
 import { get, request, withQuery } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
-import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { showDay } from "../../lib/time.js";
 import { isPrivate, labelOf } from "../../store/channels.js";
 import { nameOf } from "../../store/people.js";
+import { NewWebhook } from "../account/new-webhook.js";
 import { askAsAdmin } from "../account/password.js";
 import { channelLine, matchWithPrivate } from "../channels/matches.js";
-import { Combobox } from "../ui/combobox.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
-import { Form } from "../ui/form.js";
 import { More, usePages } from "../ui/pages.js";
 import { Empty } from "../ui/screen.js";
 import { attempt, toast } from "../ui/toast.js";
@@ -20,42 +18,22 @@ import { actionsColumn, AdminTable, column, Lead, showSecret, wideColumn } from 
 import { editSecret } from "./webhook-secret.js";
 /** @import { Webhook, WebhookList } from "../../api/types.js" */
 
-/** @param {{ close: () => void, onCreated: () => void }} props */
-function NewWebhook({ close, onCreated }) {
-  const [channel, setChannel] = useState("");
-  const send = async () => {
-    if (!channel) throw new Error(t("Choose a channel from the list first."));
-    const answer = await askAsAdmin("POST", "/v1/webhooks", { channel: `#${channel}` });
-    if (answer.status === 201) {
-      close();
-      onCreated();
-      const label = t("Anyone with this address can post to {channel}. You cannot see it again.", {
-        channel: labelOf(channel),
-      });
-      showSecret({ title: t("Webhook address"), label, secret: answer.body.url });
-    }
-    return answer;
-  };
-  const field = { label: t("Post to"), name: "channel", placeholder: channel ? "" : t("Type a channel's name") };
-  const note = isPrivate(channel)
-    ? t("The account “webhook” joins this private channel. The webhook can post only there.")
-    : t("A message can also name another public channel.");
-  return h(
-    Form,
-    { testid: "new-webhook", action: t("Create"), cancel: close, send },
-    h(
-      Combobox,
-      { ...field, autofocus: true, find: matchWithPrivate, onPick: setChannel, onErase: () => setChannel("") },
-      channel && h("span", { class: "pick admin-pick" }, channelLine(channel)),
-    ),
-    h("p", { class: "meta" }, note),
-    h(
-      "p",
-      { class: "meta" },
-      t("For GitHub, GitLab or Gitea, add the address under “Webhooks” in the repository's settings."),
-    ),
-  );
-}
+/** @param {() => void} reload */
+const openNew = (reload) =>
+  openDialog({ title: t("New webhook") }, (close) =>
+    h(NewWebhook, {
+      find: matchWithPrivate,
+      noteOf: (key) =>
+        isPrivate(key)
+          ? t("The account “webhook” joins this private channel. The webhook can post only there.")
+          : t("A message can also name another public channel."),
+      create: (key) => askAsAdmin("POST", "/v1/webhooks", { channel: `#${key}` }),
+      onCreated(address) {
+        reload();
+        showSecret(address);
+      },
+      close,
+    }));
 
 /** @param {{ webhook: Webhook, onChange: () => void }} props */
 function Row({ webhook, onChange }) {
@@ -89,8 +67,7 @@ export function Webhooks() {
     const { webhooks, next } = await get(withQuery("/v1/webhooks", { cursor }), { signal });
     return { items: webhooks, next };
   });
-  const create = () =>
-    openDialog({ title: t("New webhook") }, (close) => h(NewWebhook, { close, onCreated: list.reload }));
+  const create = () => openNew(list.reload);
   const columns = [
     column(t("Channel")),
     wideColumn(t("Posts as"), "narrow"),

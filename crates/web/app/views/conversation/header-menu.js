@@ -23,6 +23,7 @@ import { markConversationRead } from "../channels/mark-read.js";
 
 /** @type {{ level: Level, label: string, icon: IconName }[]} */
 const LEVELS = [
+  { level: "all_with_replies", label: t("Notify of all messages and replies"), icon: "thread" },
   { level: "all", label: t("Notify of all messages"), icon: "bell" },
   { level: "mentions", label: t("Notify of mentions"), icon: "at" },
   { level: "mute", label: t("Mute"), icon: "mute" },

@@ -1,4 +1,4 @@
-// The inbox: the new items by their reasons, all past mentions, and the list "Done".
+// The inbox: the new items by their reasons, all past mentions, the reactions, and the list "Done".
 
 import { h } from "../../lib/dom.js";
 import { useRef, useState } from "../../lib/hooks.js";
@@ -20,6 +20,7 @@ import { useArrivals, WithWaiting } from "./arrivals.js";
 import { Cards, NoInbox, tabLink } from "./cards.js";
 import { groupsOf, steadied } from "./groups.js";
 import { underHeadings } from "./item.js";
+import { Reactions } from "./reactions.js";
 /** @import { Route } from "../../store/router.js" */
 /** @import { Action } from "./card.js" */
 /** @import { Group, Listed } from "./groups.js" */
@@ -32,6 +33,7 @@ const TABS = [
   { name: "mentions", label: t("Mentions"), has: ({ reason }) => ["mention", "keyword", "everyone"].includes(reason) },
   { name: "threads", label: t("Threads"), has: ({ reason }) => reason === "reply" },
   { name: "direct", label: t("Direct|messages"), has: ({ reason }) => reason === "direct" },
+  { name: "reactions", label: t("Reactions") },
   { name: "done", label: t("Done|state") },
 ];
 
@@ -155,6 +157,7 @@ function Tabs({ route }) {
   };
   // Past mentions came with the same version of the cluster as reminders.
   const List = current.name === "mentions" && later.value ? Mentions : New;
+  const Past = current.name === "reactions" ? Reactions : Done;
   return h(
     Screen,
     {
@@ -167,6 +170,6 @@ function Tabs({ route }) {
       ],
     },
     !current.name && h(SilentHint),
-    items ? h(WithWaiting, { key: current.name, count: waiting.size }, h(List, { items, waiting })) : h(Done),
+    items ? h(WithWaiting, { key: current.name, count: waiting.size }, h(List, { items, waiting })) : h(Past),
   );
 }

@@ -18,7 +18,7 @@ import { More } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { inOrder, useSteady } from "../ui/steady.js";
 import { useWatch } from "../ui/watch.js";
-import { useMessages } from "./hits.js";
+import { LOOSE, useMessages } from "./hits.js";
 /** @import { IconName } from "../../lib/icons.js" */
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Route } from "../../store/router.js" */
@@ -55,7 +55,7 @@ function Files({ channel }) {
   const [typed, onInput] = useState("");
   const list = useMessages(
     "/v1/search",
-    { q: `has:file in:${channel} ${typed}`.trim(), words: "loose" },
+    { q: `has:file in:${channel} ${typed}`.trim(), ...LOOSE },
     t("Try a word of the file's name, or of its message."),
   );
   useWatch(

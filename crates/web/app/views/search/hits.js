@@ -2,9 +2,9 @@
 
 import { ApiError, withQuery } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
-import { useEffect } from "../../lib/hooks.js";
+import { useEffect, useMemo } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
-import { plural, t } from "../../lib/language.js";
+import { language, LANGUAGES, plural, t } from "../../lib/language.js";
 import { showDay } from "../../lib/time.js";
 import { iconOf, isDirect, titleOf } from "../../store/channels.js";
 import { countReplies, message, readMessages } from "../../store/messages.js";
@@ -28,6 +28,9 @@ const PAGE = 20;
 const READS_MAX = 4;
 const TITLE_MAX = 40;
 
+/** The parameters by which a search finds other forms of its words. */
+export const LOOSE = { words: "loose", language: LANGUAGES.includes(language) ? language : "en" };
+
 /** @param {unknown} error @param {string} [refusal] @returns {never} */
 function throwReworded(error, refusal) {
   if (refusal && error instanceof ApiError && error.body.field === "q") error.message = refusal;
@@ -40,7 +43,9 @@ function throwReworded(error, refusal) {
  * @param {string} [refusal] the sentence for a refused `q`
  */
 export function useMessages(path, query, refusal) {
-  const list = usePages(withQuery(path, query), async (cursor, signal) => {
+  const key = withQuery(path, query);
+  const forms = useMemo(() => /** @type {Set<string>} */ (new Set()), [key]);
+  const list = usePages(key, async (cursor, signal) => {
     /** @type {string[]} */
     const items = [];
     /** @type {string | null | undefined} */
@@ -51,6 +56,7 @@ export function useMessages(path, query, refusal) {
       const page = await readMessages(withQuery(path, { ...query, limit: PAGE, cursor: next }), signal)
         .catch((error) => throwReworded(error, refusal));
       items.push(...page.messages.map(({ id }) => id));
+      for (const form of page.forms ?? []) forms.add(form);
       next = page.has_more ? page.next : null;
     } while (next && items.length < PAGE && ++reads < READS_MAX);
     return { items, next };
@@ -60,7 +66,7 @@ export function useMessages(path, query, refusal) {
   useEffect(() => {
     if (isIncomplete) list.more();
   }, [isIncomplete, list.next]);
-  return { ...list, isIncomplete };
+  return { ...list, isIncomplete, forms };
 }
 
 /** @param {string} text @param {string[]} words */

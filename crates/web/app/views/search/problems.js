@@ -3,7 +3,7 @@
 import { parseDay } from "../../lib/days.js";
 import { t } from "../../lib/language.js";
 import { daysDuring, withPlainDays } from "./period.js";
-import { hasFlag, isFilter, piecesOf, valuesOf } from "./query.js";
+import { hasFlag, hasMisplacedOr, isFilter, piecesOf, piecesWithoutOr, valuesOf } from "./query.js";
 
 /** As in `crates/parse/src/search_terms.rs`. */
 const TERMS_MAX = 20;
@@ -35,7 +35,8 @@ export function problemOf(query, hasAccount) {
   if (valuesOf(query, "in").length > 1) {
     return t("A search can name only one conversation. Remove the other in: filters.");
   }
-  if (piecesOf(withPlainDays(query)).filter((piece) => !DAY.test(piece)).length > TERMS_MAX) {
+  if (hasMisplacedOr(query)) return t("OR can only stand between two words or phrases.");
+  if (piecesWithoutOr(withPlainDays(query)).filter((piece) => !DAY.test(piece)).length > TERMS_MAX) {
     return t("The search has too many words. Leave some out.");
   }
   return piecesOf(query).map((piece) => problemOfPiece(piece, hasAccount)).find(Boolean) || "";

@@ -107,5 +107,17 @@ export const hasFilters = (query) => wantedPieces(query).length < piecesOf(query
 /** The search without its filters and its excluded words. @param {string} query */
 export const withoutFilters = (query) => wantedPieces(query).join(" ");
 
+/** Whether a piece joins its neighbours. At either end, OR is an ordinary word. @param {string} piece @param {number} at @param {string[]} all */
+const isOr = (piece, at, all) => piece === "OR" && at > 0 && at < all.length - 1;
+
+/** The pieces that count towards the limit of a search. @param {string} query */
+export const piecesWithoutOr = (query) => piecesOf(query).filter((...piece) => !isOr(...piece));
+
+/** Whether OR stands beside a filter or an excluded word. @param {string} query */
+export const hasMisplacedOr = (query) =>
+  piecesOf(query).some((piece, at, all) =>
+    isOr(piece, at, all) && [all[at - 1], all[at + 1]].some((beside) => FILTER.test(beside) || EXCLUDED.test(beside))
+  );
+
 /** The words and phrases that a hit highlights. @param {string} query */
-export const markedWords = (query) => wordsOf(withoutFilters(query), true);
+export const markedWords = (query) => wordsOf(piecesWithoutOr(withoutFilters(query)).join(" "), true);

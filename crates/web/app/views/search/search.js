@@ -17,7 +17,7 @@ import { More } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { useWatch } from "../ui/watch.js";
 import { Filters } from "./filters.js";
-import { Hits, moveInResults, useMessages } from "./hits.js";
+import { Hits, LOOSE, moveInResults, useMessages } from "./hits.js";
 import { withFullNames } from "./names.js";
 import { hasPeriod, RECENT, withPlainDays, withRecent } from "./period.js";
 import { problemOf, refusalOf } from "./problems.js";
@@ -60,11 +60,11 @@ function Results({ query, sort }) {
   const time_zone = hasPeriod(query) ? browserZone() : undefined;
   const list = useMessages(
     "/v1/search",
-    { q: withPlainDays(query), words: "loose", sort, time_zone },
+    { q: withPlainDays(query), ...LOOSE, sort, time_zone },
     refusalOf(query),
   );
   useWatch(() => false, list.reload);
-  const words = useMemo(() => markedWords(query), [query]);
+  const words = useMemo(() => [...markedWords(query), ...list.forms], [query, list.forms.size]);
   const bare = withoutFilters(query);
   const wider = bare && hasFilters(query) &&
     h("a", { class: "button", href: searchPath(bare, sort) }, t("Search without filters"));

@@ -26,6 +26,7 @@ export function tips() {
       tip("has:link", t("With a link. Also has:pin and is:thread")),
       tip(`"${t("exact words")}"`, t("This phrase, in this order")),
       tip("deploy -staging", t('Without a word, or -"a phrase"')),
+      tip("deploy OR release", t("With either word")),
       tip("depl", t("Words that begin like this")),
     ),
   );

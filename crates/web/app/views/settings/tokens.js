@@ -13,6 +13,7 @@ import { confirmed, openDialog } from "../ui/dialog.js";
 import { Check, Field, Form, Secret } from "../ui/form.js";
 import { More, usePages } from "../ui/pages.js";
 import { isDone, toast } from "../ui/toast.js";
+import { CreateWebhook } from "./webhook.js";
 /** @import { Token } from "../../api/types.js" */
 
 /** The smallest scope comes first, and is chosen. */
@@ -108,5 +109,6 @@ export function Tokens() {
         SCOPES.map((scope, at) => h(Check, { ...scope, type: "radio", name: "scope", defaultChecked: at === 0 })),
       ),
     ),
+    h(CreateWebhook, { reload: list.reload }),
   ];
 }

@@ -6,7 +6,7 @@ import { t } from "../../lib/language.js";
 import { effect } from "../../lib/signal.js";
 import { isDirect, labelOf } from "../../store/channels.js";
 import { onEvent } from "../../store/events.js";
-import { inboxItems, isReminder, levelOf, loadInbox, newItems, summary } from "../../store/inbox.js";
+import { hearsAll, inboxItems, isReminder, loadInbox, newItems, summary } from "../../store/inbox.js";
 import { read } from "../../store/keep.js";
 import { mayBeForMe, mentionsMe } from "../../store/mentions.js";
 import { isInChannel, peekMessage, readPage, reread } from "../../store/messages.js";
@@ -96,7 +96,7 @@ async function show(message, arrived, isDue = false) {
 
 /** `@here` notifies only people who are active. @param {Message} message @param {NewItem} [item] */
 const isForAway = ({ channel, text }, item) =>
-  item?.reason !== "everyone" || levelOf(channel) === "all" || /[@＠!](channel|everyone|group)/i.test(text);
+  item?.reason !== "everyone" || hearsAll(channel) || /[@＠!](channel|everyone|group)/i.test(text);
 
 /** The event of a due reminder or a keyword names no message, so the inbox must tell which is new. @param {string} at */
 async function hearItem(at) {
