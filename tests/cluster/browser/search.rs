@@ -48,10 +48,10 @@ fn a_found_message_opens_among_its_neighbours() {
         &["deploy-2"; 6],
     );
     ada.picture(&pictures().join("search-found.png"));
-    finds(&mut ada, "deployed", &["Café deployed"], &["deployed"]);
+    finds(&mut ada, "cafes", &["Café deployed"], &["Café"]);
     ada.click(button("In"));
     ada.fill(field("finder", "find"), "gen");
-    let none = r#"return document.querySelector("[name=q]").value === "deployed in:general" && Boolean(document.querySelector(".empty"))"#;
+    let none = r#"return document.querySelector("[name=q]").value === "cafes in:general" && Boolean(document.querySelector(".empty"))"#;
     ada.until("nothing in that channel", none);
     finds(&mut ada, "nothing-like-this", &[], &[]);
     ada.until("a sentence", r#"return document.querySelector("main").innerText.includes("No results")"#);
