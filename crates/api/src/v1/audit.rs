@@ -204,7 +204,14 @@ impl Endpoint for ListAudit {
         let types = self.types.map(|types| types.0).unwrap_or_default();
         let filter =
             Filter { user: self.user, types, since: self.since.map(|at| at.0), until: self.until.map(|at| at.0) };
-        let read = async |page| context.read(page).await;
+        let read = async |page| {
+            if let Some(narrow) = filter.narrow(&page)
+                && let Some(found) = context.read_if_known(narrow).await?
+            {
+                return Ok(found);
+            }
+            context.read(page).await
+        };
         Reply::of(&AuditList::from(&filter.find(before, self.limit.0 as usize, READS_MAX, read).await?))
     }
 }

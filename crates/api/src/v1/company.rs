@@ -52,18 +52,14 @@ impl DirectoryJson {
             ldap.map(|ldap| (Source::Ldap, ldap.changed_at)),
             directory.sign_on.group_prefix.map(|_| (Source::Provider, None)),
         ];
+        let groups = service.read_as_operator(ReadGroups::All).await?;
         let mut sources = Vec::new();
         for (source, changed_at) in all.into_iter().flatten() {
-            let groups = service.read_as_operator(ReadGroups::All).await?;
             let ldap = if source == Source::Ldap { ldap } else { None };
             sources.push(SourceJson {
                 source: source.name(),
                 host: ldap.map(|ldap| ldap.server.host()),
-                people: provisioning::listings(service, source)
-                    .await?
-                    .iter()
-                    .filter(|one| one.person.is_active)
-                    .count(),
+                people: provisioning::active_people(service, source).await?,
                 groups: groups.iter().filter(|found| found.group.origin.source == source).count(),
                 changed_at: changed_at.map(Instant),
                 problem: ldap.and_then(|ldap| ldap.problem.clone()),

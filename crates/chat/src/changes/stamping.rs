@@ -4,8 +4,9 @@
 
 use crate::accounts::Record;
 use crate::table::kv::{ReadKv, Result, Table, WriteBatch};
+use crate::table::notes;
 use crate::table::overlay::{decode, encode};
-use crate::table::stamps::{ALERTS, CHANNELS, GROUPS, GUESTS, LISTINGS, PEOPLE, Part, Stamps, TITLES};
+use crate::table::stamps::{self, ALERTS, CHANNELS, GROUPS, GUESTS, LISTINGS, PEOPLE, Part, STARS, Stamps, TITLES};
 
 /// Runs before `kv` gets the batch. No snapshot may be taken between the two.
 pub fn stamp(stamps: &Stamps, kv: &dyn ReadKv, batch: &WriteBatch) -> Result<()> {
@@ -13,6 +14,11 @@ pub fn stamp(stamps: &Stamps, kv: &dyn ReadKv, batch: &WriteBatch) -> Result<()>
     for (table, key, value) in &batch.writes {
         if *table == Table::Store && !moves_only_seen_at(kv, key, value.as_deref())? {
             stamper.key(key);
+            if let [b'o', names @ ..] = key.as_slice()
+                && has_posting_time(kv, key, value.as_deref())?
+            {
+                stamper.set(Part::PostingTimes, names);
+            }
         }
     }
     Ok(())
@@ -30,6 +36,15 @@ fn moves_only_seen_at(kv: &dyn ReadKv, key: &[u8], value: Option<&[u8]>) -> Resu
     Ok(encode(&old) == encode(&new))
 }
 
+/// Whether the notes that are written, or those that are deleted, have a `Note::PostedAt`. A message never loses it.
+fn has_posting_time(kv: &dyn ReadKv, key: &[u8], value: Option<&[u8]>) -> Result<bool> {
+    let is_in = |record: &[u8]| notes::stored_posting_time(record).is_some();
+    Ok(match value {
+        Some(new) => is_in(new),
+        None => kv.get(Table::Store, key)?.is_some_and(|old| is_in(&old)),
+    })
+}
+
 fn first_name(names: &[u8]) -> &[u8] {
     names.split(|byte| *byte == 0).next().unwrap_or_default()
 }
@@ -43,7 +58,7 @@ fn is_direct(names: &[u8]) -> bool {
 }
 
 fn team_list_of(key: &[u8]) -> Option<&'static str> {
-    const PREFIXES: [(&[u8], &str); 14] = [
+    const PREFIXES: [(&[u8], &str); 15] = [
         (b"p", PEOPLE),
         (b"D", PEOPLE),
         (b"c", CHANNELS),
@@ -58,6 +73,7 @@ fn team_list_of(key: &[u8]) -> Option<&'static str> {
         (b"Ggroup\0g\0", GROUPS),
         (b"Glisted\0p\0", LISTINGS),
         (b"Salert\0", ALERTS),
+        (b"s", STARS),
     ];
     PREFIXES.iter().find(|(prefix, _)| key.starts_with(prefix)).map(|(_, list)| *list)
 }
@@ -92,6 +108,9 @@ impl Stamper<'_> {
             [b'r', b'm', 0, names @ ..] => self.member(names),
             [b'D' | b'p', names @ ..] => self.set(Part::Person, names),
             [b'G', words @ ..] => self.team(words),
+            [b'j', number @ ..] if let Ok(number) = number.try_into() => {
+                self.set(Part::Team, stamps::audit_chunk(u64::from_be_bytes(number)).as_bytes());
+            }
             _ => {}
         }
     }

@@ -4,7 +4,7 @@ use super::{Best, LOOKUP_NAMES_MAX, Matches, Window, Words};
 use crate::accounts::attributes::{AccountKind, Profile};
 use crate::accounts::reads::ReadAccounts;
 use crate::accounts::{self, Token};
-use crate::channels::{self, conversations};
+use crate::channels;
 use crate::request::read::{Cost, Read, Reader};
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
@@ -12,6 +12,7 @@ use crate::table::memo::{self, Fact};
 use crate::table::overlay::Overlay;
 use crate::table::stamps::PEOPLE;
 use crate::table::text_rows::TextRows;
+use crate::table::{keys, scan};
 use crate::types::model::PAGE_MAX;
 use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::people::Reach;
@@ -108,6 +109,16 @@ impl FindUsers {
         Ok(profiles)
     }
 
+    /// `Some` for each of these sorted users who is in the channel of the read. Empty if the read has no channel.
+    fn memberships<'u>(
+        &self,
+        store: &Overlay<'_>,
+        users: impl Iterator<Item = &'u UserName>,
+    ) -> Result<Vec<Option<()>>> {
+        let Some(channel) = &self.channel else { return Ok(Vec::new()) };
+        scan::each_with(store.kv(), &Vec::from_iter(users.map(|user| keys::member(channel, user))), |_, _| Ok(()))
+    }
+
     /// The people whom the reader may find. `None` for everybody.
     fn known(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Option<BTreeSet<UserName>>> {
         // One name needs no list of all the people whom a guest knows.
@@ -137,18 +148,15 @@ impl Read for FindUsers {
         let mut rows = if self.names.is_some() { Names::default() } else { self.names_of_everybody(store)? };
         named.values().for_each(|profile| self.add_names(&mut rows, profile));
 
+        let matches = Vec::from_iter(rows.containing(words.longest()).filter_map(|[handle, names @ ..]| {
+            let (rank, user) = (words.rank(&names)?, UserName::new(handle).ok()?);
+            known.as_ref().is_none_or(|known| known.contains(&user)).then_some(((rank, names, handle), user))
+        }));
+        let mut memberships = self.memberships(store, matches.iter().map(|(_, user)| user))?.into_iter();
         let mut best = Best::of(self.window);
-        for [handle, names @ ..] in rows.containing(words.longest()) {
-            if let Some(rank) = words.rank(&names)
-                && let Ok(user) = UserName::new(handle)
-                && known.as_ref().is_none_or(|known| known.contains(&user))
-            {
-                let is_member = self
-                    .channel
-                    .as_ref()
-                    .map_or(Ok(false), |channel| conversations::is_member(store, channel, &user))?;
-                best.add((!is_member, rank, names, handle), (user, is_member));
-            }
+        for (order, user) in matches {
+            let is_member = memberships.next().flatten().is_some();
+            best.add((!is_member, order), (user, is_member));
         }
 
         let is_admin = if let Reader::User(Some(user)) = reader { accounts::is_admin(store, user)? } else { false };

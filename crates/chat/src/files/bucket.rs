@@ -59,7 +59,7 @@ impl Operation for MoveFile {
 
     fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
         self.check(store)?;
-        Ok(files::find(store, self.id)?.ok_or(Refusal::FileNotFound(self.id))?.channel)
+        Ok(files::require_any(store, self.id)?.channel)
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {

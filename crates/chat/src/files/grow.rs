@@ -1,6 +1,5 @@
 //! Corrects the size of an upload whose size was unknown when it began.
 
-use crate::channels::conversations;
 use crate::files::{self, Record, uploads};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
@@ -26,8 +25,7 @@ pub struct GrowFile {
 impl GrowFile {
     /// Returns the file. If its size changes, also returns the limit for all files together.
     fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<(Record, Option<u64>), Failure> {
-        let file = files::require_own(store, self.id, user)?;
-        require(conversations::may_see(store, &file.channel, user)?, Refusal::FileNotFound(self.id))?;
+        let file = files::require_own_visible(store, self.id, user)?;
         if file.info.bytes == self.bytes {
             return Ok((file, None));
         }

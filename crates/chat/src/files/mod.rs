@@ -20,6 +20,7 @@ pub mod text;
 pub(crate) mod uploads;
 pub mod usage;
 
+use crate::channels::conversations;
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::kv::Result;
@@ -70,9 +71,25 @@ pub(crate) fn find(store: &Overlay<'_>, id: FileId) -> Result<Option<Record>> {
     store.read(&keys::file(id))
 }
 
+fn require_any(store: &Overlay<'_>, id: FileId) -> Result<Record, Failure> {
+    Ok(find(store, id)?.ok_or(Refusal::FileNotFound(id))?)
+}
+
 /// A file that this user has uploaded.
 pub(crate) fn require_own(store: &Overlay<'_>, id: FileId, user: &UserName) -> Result<Record, Failure> {
     Ok(find(store, id)?.filter(|record| record.user == *user).ok_or(Refusal::FileNotFound(id))?)
+}
+
+/// A file that this user has uploaded to a conversation which the user can still see.
+fn require_own_visible(store: &Overlay<'_>, id: FileId, user: &UserName) -> Result<Record, Failure> {
+    let file = require_own(store, id, user)?;
+    require(conversations::may_see(store, &file.channel, user)?, Refusal::FileNotFound(id))?;
+    Ok(file)
+}
+
+/// Like `require_own_visible`, but an operator's import continues the upload of any user.
+fn require_upload(store: &Overlay<'_>, id: FileId, user: &UserName, is_operator: bool) -> Result<Record, Failure> {
+    if is_operator { require_any(store, id) } else { require_own_visible(store, id, user) }
 }
 
 fn used(store: &Overlay<'_>) -> Result<u64> {

@@ -130,8 +130,7 @@ pub struct AddPart {
 impl AddPart {
     /// Returns the file, and whether the part is new. It may be stored already, because clients retry.
     fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<(files::Record, bool), Failure> {
-        let file = files::require_own(store, self.id, user)?;
-        require(conversations::may_see(store, &file.channel, user)?, Refusal::FileNotFound(self.id))?;
+        let file = files::require_own_visible(store, self.id, user)?;
         let bytes = u32::try_from(self.part.0.len()).unwrap_or(u32::MAX);
         let is_new = self.offset.saturating_add(bytes) > file.received;
         let fits = !is_new || (self.offset == file.received && file.info.accepts_part(self.offset, bytes));
@@ -193,8 +192,7 @@ impl AddThumbnail {
     /// Returns the file's channel, and whether the thumbnail is to be stored. One that is not smaller than its file is
     /// useless, and would evade the limits of `uploads.rs`.
     fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<(ChannelName, bool), Failure> {
-        let file = files::require_own(store, self.id, user)?;
-        require(conversations::may_see(store, &file.channel, user)?, Refusal::FileNotFound(self.id))?;
+        let file = files::require_own_visible(store, self.id, user)?;
         require(file.message.is_none(), Refusal::FileTaken(self.id))?;
         require(file.received >= file.info.bytes, Refusal::FileIncomplete(self.id))?;
         let bytes = u32::try_from(self.image.0.len()).unwrap_or(u32::MAX);

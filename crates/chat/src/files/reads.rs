@@ -59,8 +59,7 @@ impl Read for ReadFilePlace {
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Box<FilePlace>, Failure> {
         let id = self.id;
-        let files::Record { info, channel, user, received, message, .. } =
-            files::find(store, id)?.ok_or(Refusal::FileNotFound(id))?;
+        let files::Record { info, channel, user, received, message, .. } = files::require_any(store, id)?;
         // An open cluster does not know its readers.
         let is_foreign = reader.name().is_some_and(|reader| *reader != user);
         let is_hidden = message.is_none() && is_foreign && accounts::is_closed(store)?;

@@ -1,6 +1,5 @@
 //! Completes a file whose bytes the data nodes have stored beside the store, and finds these bytes again.
 
-use crate::channels::conversations;
 use crate::files::reads::ReadFile;
 use crate::files::{self, Record, uploads};
 use crate::request::context::Context;
@@ -42,9 +41,7 @@ impl SealFile {
     /// Returns the file, and whether it still needs the manifest.
     fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<(Record, bool), Failure> {
         let id = self.manifest.id;
-        let file = files::find(store, id)?.ok_or(Refusal::FileNotFound(id))?;
-        let is_own = file.user == *user && conversations::may_see(store, &file.channel, user)?;
-        require(is_own || self.is_operator, Refusal::FileNotFound(id))?;
+        let file = files::require_upload(store, id, user, self.is_operator)?;
         if let Some((known, is_moved)) = manifest_of(store, id)? {
             require(known.name().at(0) == self.manifest.name().at(0), Refusal::FileTaken(id))?;
             return Ok((file, is_moved && self.is_operator && known == *self.manifest));

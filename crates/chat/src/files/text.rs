@@ -3,7 +3,6 @@
 //! A search reads only the store, and a file's bytes lie beside it or in a bucket. So the gateway that receives a text file
 //! also stores this copy. It is removed with its file, and only a reader of the file's message finds it.
 
-use crate::channels::conversations;
 use crate::files;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
@@ -58,9 +57,7 @@ impl Operation for AddFileText {
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
-        let file = files::find(store, self.id)?.ok_or(Refusal::FileNotFound(self.id))?;
-        let is_own = file.user == *user && conversations::may_see(store, &file.channel, user)?;
-        require(is_own || self.is_operator, Refusal::FileNotFound(self.id))?;
+        let file = files::require_upload(store, self.id, user, self.is_operator)?;
         require(file.received >= file.info.bytes, Refusal::FileIncomplete(self.id))?;
         Ok(file.channel)
     }

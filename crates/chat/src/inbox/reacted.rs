@@ -2,19 +2,18 @@
 
 use super::keys::{self, between};
 use super::marks;
-use super::sources::readable;
+use super::reads::page_by_time;
 use crate::request::read::{Annotated, Cost, Read, Reader, Selection};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
-use crate::table::keys::id_of;
-use crate::table::kv::{Direction, Result};
-use crate::table::overlay::{Overlay, decode, encode};
-use crate::table::{notes, scan};
+use crate::table::kv::Result;
+use crate::table::notes;
+use crate::table::overlay::{Overlay, encode};
+use crate::types::model::MessageKey;
 use crate::types::names::UserName;
 use crate::types::notes::Note;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 
 /// Moves a message to the top of its author's list.
 pub(crate) fn add(store: &mut Overlay<'_>, author: &UserName, id: Timestamp, at: Timestamp) -> Result<()> {
@@ -47,19 +46,9 @@ impl Read for ReadReacted {
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
         let range = keys::reacted(&self.user).range(&between(None, self.before));
-        let entry = |key: &[u8], value: &[u8]| Ok((id_of(key)?, decode(key, value)?));
-        let (listed, has_more) = scan::page(store.kv(), &range, (self.limit, Direction::Forward), entry)?;
-
-        let (mut messages, mut by_id) = (Vec::new(), BTreeMap::new());
-        for &(at, id) in &listed {
-            let Some(channel) = readable(store, &self.user, id)? else { continue };
-            if notes::of(store, &channel, id)?.contains(&Note::HasReactions) {
-                messages.push((id, channel));
-                by_id.insert(id, at);
-            }
-        }
-
-        let stopped_at = if has_more { listed.last().map(|(at, _)| *at) } else { None };
-        Ok(Annotated { page: Selection { stopped_at, ..Selection::across_channels(messages, has_more) }, by_id })
+        let time = |at, (channel, id): MessageKey<'_>| {
+            Ok(notes::of(store, channel, id)?.contains(&Note::HasReactions).then_some(at))
+        };
+        Ok(page_by_time(store, &self.user, &range, self.limit, time)?)
     }
 }

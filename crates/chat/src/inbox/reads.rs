@@ -11,10 +11,10 @@ use crate::request::read::{Annotated, Cost, Read, Reader, Selection};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::keys::id_of;
-use crate::table::kv::{Direction, Result};
+use crate::table::kv::{Direction, KeyRange, Result};
 use crate::table::overlay::{Overlay, decode};
 use crate::table::scan;
-use crate::types::model::PAGE_MAX;
+use crate::types::model::{MessageKey, PAGE_MAX};
 use crate::types::names::{ChannelName, UserName};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -178,19 +178,35 @@ impl Read for ReadThreads {
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
         let range = keys::activity(&self.user).range(&between(None, self.before));
-        let entry = |key: &[u8], value: &[u8]| Ok((id_of(key)?, decode(key, value)?));
-        let (listed, has_more) = scan::page(store.kv(), &range, (self.limit, Direction::Forward), entry)?;
-        let mut messages = Vec::new();
-        let mut by_id = BTreeMap::new();
-        for &(_, thread) in &listed {
-            if let Some(channel) = readable(store, &self.user, thread)? {
-                messages.push((thread, channel));
-                by_id.insert(thread, ThreadState::of(store, &self.user, thread)?);
-            }
-        }
-        let stopped_at = if has_more { listed.last().map(|(active_at, _)| *active_at) } else { None };
-        Ok(Annotated { page: Selection { stopped_at, ..Selection::across_channels(messages, has_more) }, by_id })
+        let state = |_, (_, thread): MessageKey<'_>| ThreadState::of(store, &self.user, thread).map(Some);
+        Ok(page_by_time(store, &self.user, &range, self.limit, state)?)
     }
+}
+
+/// A page of a list whose keys end with a time, and whose values are the ids of messages. It leaves out a message that
+/// the user may not read, or for which `annotate` has no value.
+pub(super) fn page_by_time<T>(
+    store: &Overlay<'_>,
+    user: &UserName,
+    range: &KeyRange,
+    limit: u32,
+    annotate: impl Fn(Timestamp, MessageKey<'_>) -> Result<Option<T>>,
+) -> Result<Annotated<Selection, T>> {
+    let entry = |key: &[u8], value: &[u8]| Ok((id_of(key)?, decode(key, value)?));
+    let (listed, has_more) = scan::page(store.kv(), range, (limit, Direction::Forward), entry)?;
+
+    let (mut messages, mut by_id) = (Vec::new(), BTreeMap::new());
+    for &(at, id) in &listed {
+        if let Some(channel) = readable(store, user, id)?
+            && let Some(value) = annotate(at, (&channel, id))?
+        {
+            messages.push((id, channel));
+            by_id.insert(id, value);
+        }
+    }
+
+    let stopped_at = if has_more { listed.last().map(|(at, _)| *at) } else { None };
+    Ok(Annotated { page: Selection { stopped_at, ..Selection::across_channels(messages, has_more) }, by_id })
 }
 
 /// A user's state in the thread of any of its messages.

@@ -19,6 +19,7 @@ use crate::threads;
 use crate::types::model::Page;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::time::Timestamp;
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 /// The most ids that a read takes from one source.
@@ -109,9 +110,19 @@ pub(super) fn collect_in(
     if collector.newest_own(Fact::NewestPending, keys::pending)?.is_some() {
         collector.pending()?;
     }
+
+    let mut promising = Vec::new();
     for (candidate, choice) in all.iter().zip(candidates::choices(store, user, all)?) {
+        promising.extend(newest_possible(store, candidate, choice)?.map(|newest| (newest, candidate, choice)));
+    }
+    promising.sort_by_key(|(newest, ..)| Reverse(*newest));
+    for (newest, candidate, choice) in promising {
+        if collector.oldest_kept() >= Some(newest) {
+            break;
+        }
         collector.candidate(candidate, choice)?;
     }
+
     if collector.newest_own(Fact::NewestReminded, keys::reminded)?.is_some() {
         collector.reminded()?;
     }
@@ -128,6 +139,15 @@ fn newest_call(store: &Overlay<'_>, channel: &ChannelName) -> Result<Option<Time
         return threads::recall_newest(store, channel); // The user's list needs this fact anyway.
     }
     memo::recall(store.memo(), (Fact::NewestCall, channel), || newest_in(store, keys::for_all(channel)))
+}
+
+/// No later message of the conversation can be new. `None` if no message at all can be.
+fn newest_possible(store: &Overlay<'_>, candidate: &Candidate, choice: Option<Choice>) -> Result<Option<Timestamp>> {
+    if candidate.may_watch || choice.is_some() {
+        return Ok(Some(Timestamp(u64::MAX)));
+    }
+    let newest = candidate.mentioned.newest.max(newest_call(store, &candidate.channel)?);
+    Ok(if newest > candidate.read { newest } else { None })
 }
 
 /// The conversation of a message that exists, and that the user may read.
@@ -148,10 +168,6 @@ impl Collector<'_> {
 
         // A mention before the position can be new only in a watched thread, or if it is pending.
         let has_mentions = if *may_watch { mentioned.newest.is_some() } else { candidate.has_later_mention() };
-        if !may_watch && choice.is_none() && !has_mentions && newest_call(store, channel)? <= *read {
-            return Ok(());
-        }
-
         let mut standing =
             Standing::with(store, user, channel.clone(), (read.unwrap_or_default(), choice.unwrap_or_default()))?;
         let is_hidden = match standing.joined_at {
@@ -247,11 +263,14 @@ impl Collector<'_> {
         Ok(())
     }
 
+    /// `None` while there is space for further items.
+    fn oldest_kept(&self) -> Option<Timestamp> {
+        if self.found.items.len() == self.wanted.in_all { self.found.items.keys().next().copied() } else { None }
+    }
+
     /// The bounds of a source, without the ids that are too old to be kept.
     fn bounds(&self, after: Timestamp) -> Page {
-        let is_full = self.found.items.len() == self.wanted.in_all;
-        let oldest_kept = if is_full { self.found.items.keys().next() } else { None };
-        between(oldest_kept.copied().max(Some(after)), self.wanted.before)
+        between(self.oldest_kept().max(Some(after)), self.wanted.before)
     }
 
     fn allowance(&self) -> usize {

@@ -18,15 +18,15 @@ use crate::ops::{
 };
 use crate::provisioning::withheld;
 use crate::request::context::Context;
-use crate::request::operation::MessageToChange;
 use crate::request::{reach, restrictions};
 use crate::sign_in::factor::FactorChange;
 use crate::suspensions::pauses;
+use crate::table::blocks;
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::types::audit::AccountChange;
 use crate::types::caller::TokenKind;
-use crate::types::events::Change;
+use crate::types::events::{Change, Event};
 use crate::types::feature::Feature;
 use crate::types::old_rule::OldRule;
 use crate::types::people::{PeopleAct, Reach};
@@ -139,16 +139,17 @@ pub(super) fn fill_inboxes(post: &Post, context: &mut Context<'_, '_, '_>) -> Fo
     Ok(())
 }
 
-pub(super) fn list_reaction(react: &React, context: &mut Context<'_, '_, '_>) -> Followed {
+pub(super) fn list_reaction(_: &React, context: &mut Context<'_, '_, '_>) -> Followed {
     // A repeated reaction emits no event.
-    let is_new = react.on && context.events.last().is_some_and(|event| event.at == context.at);
-    if !is_new || !context.has(Feature::ReactionLists) {
-        return Ok(());
-    }
-
-    let author = MessageToChange::find(context.store, react.id, context.user)?.author;
-    if author != *context.user {
-        reacted::add(context.store, &author, react.id, context.at)?;
+    if context.has(Feature::ReactionLists)
+        && let Some(Event { at, change: Change::MessageReacted { channel, id, on: true, .. }, .. }) =
+            context.events.last()
+        && *at == context.at
+    {
+        let author = blocks::read(context.store, channel, *id)?.user;
+        if author != *context.user {
+            reacted::add(context.store, &author, *id, *at)?;
+        }
     }
     Ok(())
 }

@@ -86,8 +86,10 @@ pub struct ReadListingPage {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListingPage {
     pub listings: Vec<Listing>,
-    /// Of the source.
+    /// The number of all listings of the source.
     pub total: usize,
+    /// How many of those are active.
+    pub active: usize,
 }
 
 impl Read for ReadListingPage {
@@ -101,19 +103,23 @@ impl Read for ReadListingPage {
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<ListingPage, Failure> {
         let name = format!("{LISTINGS}\0{}", self.source.name());
-        let users: Vec<UserName> = memo::recall(store.memo(), (Fact::Listed, name.as_str()), || {
-            let user_of = |key: &[u8], value: &[u8]| {
-                decode(key, value).map(|listing: Listing| (listing.source == self.source).then_some(listing.user))
-            };
-            scan::all(store.kv(), &listings_after(None), user_of).map(|all| all.into_iter().flatten().collect())
+        let (users, total, active) = memo::recall(store.memo(), (Fact::Listed, name.as_str()), || {
+            let (mut users, mut total, mut active) = (TextRows::<1>::default(), 0, 0);
+            store.kv().scan(Table::Store, &listings_after(None), Direction::Forward, &mut |key, value| {
+                let Listing { user, source, person, .. } = decode(key, value)?;
+                if source == self.source {
+                    users.push([user.as_str()]);
+                    total += 1;
+                    active += usize::from(person.is_active);
+                }
+                Ok(ControlFlow::Continue(()))
+            })?;
+            Ok::<_, Failure>((users, total, active))
         })?;
 
-        let wanted =
-            Vec::from_iter(users.iter().skip(self.skip).take(self.limit.min(PAGE_MAX) as usize).map(keys::listing));
-        Ok(ListingPage {
-            listings: scan::each(store.kv(), &wanted)?.into_iter().flatten().collect(),
-            total: users.len(),
-        })
+        let page = users.containing("").skip(self.skip).take(self.limit.min(PAGE_MAX) as usize);
+        let wanted = Vec::from_iter(page.flat_map(|[user]| UserName::new(user)).map(|user| keys::listing(&user)));
+        Ok(ListingPage { listings: scan::each(store.kv(), &wanted)?.into_iter().flatten().collect(), total, active })
     }
 }
 

@@ -149,6 +149,14 @@ pub(crate) fn exists(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
     store.has(&key(user))
 }
 
+fn records(store: &Overlay<'_>) -> Result<Vec<Record>> {
+    store.records(&under(&compose(Family::Withheld, &[], None), None))
+}
+
+pub(crate) fn users(store: &Overlay<'_>) -> Result<Vec<UserName>> {
+    Ok(records(store)?.into_iter().map(|record| record.user).collect())
+}
+
 pub(crate) fn until(store: &Overlay<'_>, user: &UserName) -> Result<Option<Timestamp>> {
     Ok(store.read::<Record>(&key(user))?.map(|record| record.until))
 }
@@ -230,7 +238,7 @@ impl Read for ReadWithheld {
             all.insert(user, access);
         }
 
-        for record in store.records::<Record>(&under(&compose(Family::Withheld, &[], None), None))? {
+        for record in records(store)? {
             let user = record.user;
             let access = WithheldAccess {
                 is_active: accounts::find_active(store, &user)?.is_some() || is_listed_as_active(store, &user)?,

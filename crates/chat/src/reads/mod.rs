@@ -362,6 +362,8 @@ reads! {
     DeletedChannels(ReadDeletedChannels) since 14 unsimulated,
     MemberWebhooks(ReadMemberWebhooks) since 14 unsimulated,
     Reacted(ReadReacted) since 14 unsimulated,
+    MostActive(ReadMostActive) since 14 unsimulated,
+    AuditOf(ReadAuditOf) since 14 unsimulated,
 }
 
 impl Query {
@@ -389,7 +391,7 @@ impl Query {
     /// Whether a grant allows the query. Each of these shows only what its `Reader` may see.
     fn is_for_assistants(&self) -> bool {
         matches!(self, Self::WithoutHiddenReplies(_) | Self::Replies(_) | Self::Message(_) | Self::FindMessages(_))
-            || matches!(self, Self::Inbox(_) | Self::Joined(_) | Self::JoinedPage(_))
+            || matches!(self, Self::Inbox(_) | Self::Joined(_) | Self::JoinedPage(_) | Self::MostActive(_))
             || matches!(self, Self::FindChannels(_) | Self::FindUsers(_) | Self::Namesakes(_))
             || matches!(self, Self::File(_) | Self::FilePart(_) | Self::Piece(_) | Self::AssistantPolicy(_))
             || matches!(self, Self::HasOnCall(_) | Self::OnCallTeams(_) | Self::Alerts(_) | Self::Alert(_))

@@ -10,8 +10,9 @@ use crate::reads::found::{Found, WireAnswer};
 use crate::request::read::Reader;
 use crate::search::reads::ReadSearch;
 use crate::table::failure::Failure;
-use crate::table::kv::{ReadKv, Result, Table};
-use crate::table::overlay::{Overlay, decode};
+use crate::table::kv::{Direction, Result, Table};
+use crate::table::memo::{self, Fact};
+use crate::table::overlay::Overlay;
 use crate::table::scan::stop_if;
 use crate::table::{keys, notes};
 use crate::types::model::{Message, PAGE_BYTES_MAX, PAGE_MAX, Page, Period};
@@ -19,11 +20,14 @@ use crate::types::names::ChannelName;
 use crate::types::notes::{Note, Notes};
 use crate::types::time::Timestamp;
 use crate::{channels, search};
+use std::ops::ControlFlow;
 
 /// How many pages one query reads to fill its own. Then the client continues with a cursor.
 const ROUNDS_MAX: usize = 10;
 /// How many notes one round scans.
 const SKIPPED_MAX: usize = 20_000;
+/// The memo lets a scan begin within this many imported messages of its first hit.
+const STEP: usize = 128;
 
 /// The messages that a query has kept so far.
 #[derive(Default)]
@@ -67,7 +71,7 @@ pub(crate) fn find(store: &Overlay<'_>, reader: Reader<'_>, period: Period, quer
     let mut kept = Kept::default();
     for _ in 0..ROUNDS_MAX {
         if let Some(channel) = &channel {
-            rest = skip_late(store.kv(), &channel.name, period, rest)?;
+            rest = skip_late(store, &channel.name, period, rest)?;
         }
         if let Some(page) = query.page_mut() {
             // One more message tells whether another page follows.
@@ -91,18 +95,41 @@ pub(crate) fn find(store: &Overlay<'_>, reader: Reader<'_>, period: Period, quer
     Ok(kept.finish(true, if rest.ascending { rest.after } else { rest.before }))
 }
 
+/// The earliest time of posting from an id on, at every `STEP`th `Note::PostedAt` and at the id 0. The highest id comes first.
+fn earliest_times(store: &Overlay<'_>, channel: &ChannelName) -> Result<Vec<(Timestamp, Timestamp)>> {
+    memo::recall(store.memo(), (Fact::EarliestTimes, channel), || {
+        let (mut steps, mut earliest, mut count) = (Vec::new(), Timestamp(u64::MAX), 0_usize);
+        let all = keys::all_notes(channel, &Page { limit: 0, before: None, after: None, ascending: false });
+        store.kv().scan(Table::Store, &all, Direction::Forward, &mut |key, value| {
+            if let Some(posted_at) = notes::stored_posting_time(value) {
+                earliest = earliest.min(posted_at);
+                count += 1;
+                if count.is_multiple_of(STEP) {
+                    steps.push((keys::id_of(key)?, earliest));
+                }
+            }
+            Ok(ControlFlow::Continue(()))
+        })?;
+        steps.push((Timestamp(0), earliest));
+        Ok(steps)
+    })
+}
+
 /// Moves the start of a page past messages that are too late for the period. Reads only notes, not messages.
-fn skip_late(kv: &dyn ReadKv, channel: &ChannelName, period: Period, page: Page) -> Result<Page> {
+fn skip_late(store: &Overlay<'_>, channel: &ChannelName, period: Period, page: Page) -> Result<Page> {
     let Some(last_early) = period.before.map(|before| Timestamp(before.0.saturating_sub(1))) else { return Ok(page) };
     if page.ascending && page.after < Some(last_early) {
         return Ok(page);
     }
-    let late = Page { after: page.after.max(Some(last_early)), ..page };
+
+    let late_steps = earliest_times(store, channel)?.into_iter().take_while(|(_, earliest)| *earliest > last_early);
+    let before = late_steps.map(|(id, _)| id).chain(page.before).min();
+    let late = Page { before, after: page.after.max(Some(last_early)), ..page };
     let (mut scanned, mut next) = (0, None);
-    kv.scan(Table::Store, &keys::all_notes(channel, &late), keys::direction(&page), &mut |key, value| {
-        let (id, notes): (_, Vec<Note>) = (keys::id_of(key)?, decode(key, value)?);
+    store.kv().scan(Table::Store, &keys::all_notes(channel, &late), keys::direction(&page), &mut |key, value| {
+        let id = keys::id_of(key)?;
         scanned += 1;
-        next = (period.has(notes::posted_at(id, &notes)) || scanned == SKIPPED_MAX).then_some(id);
+        next = (period.has(notes::stored_posting_time(value).unwrap_or(id)) || scanned == SKIPPED_MAX).then_some(id);
         Ok(stop_if(next.is_some()))
     })?;
     Ok(match (next, page.ascending) {

@@ -257,3 +257,96 @@ fn a_search_for_a_person_costs_the_same_among_ten_times_the_people() {
         repeated_in_larger_team(FindUsers { words, names: None, filter: UserFilter::Active, channel: None, window });
     assert_eq!(Vec::from_iter(matches.found.into_iter().map(|one| one.profile.account.user)), [user("p007")]);
 }
+
+/// The answer to a user's second read. Fails if it needs more lookups or scans once `fill` has added ten times as much.
+fn repeated_at_ten_times<R: TypedRead>(by: &str, read: R, fill: impl Fn(&mut Cluster, usize)) -> (R::Answer, Work) {
+    let [(_, small), (answer, large)] = [30, 300].map(|count| {
+        let mut cluster = Cluster::team(14);
+        fill(&mut cluster, count);
+
+        let memo = unchecked_memo();
+        let caller = Caller { user: user(by), proof: Proof::Operator };
+        let [_, second] =
+            [(); 2].map(|()| counted(&cluster, Some(&memo), By { caller: caller.clone(), read: read.clone() }));
+        second
+    });
+    assert!(large.lookups + large.scans <= small.lookups + small.scans, "{small:?} {large:?}");
+    (answer, large)
+}
+
+/// Ada is in each of these private channels, and is mentioned there with the number of the channel.
+fn mention_in_channels(cluster: &mut Cluster, count: usize) {
+    for number in 0..count {
+        let channel = numbered_channel(number).channel;
+        let opening = Opening { title: Label::new("plans").ok(), members: vec![user("ada"), user("bob")] }.into();
+        cluster.by("bob", OpenConversation { channel: channel.clone(), opening }).expect("opened");
+
+        let with = vec![PostPart::Mentions(vec![user("ada")])];
+        cluster.by("bob", rich_post(channel.as_str(), &format!("@ada {number}"), with)).expect("posted");
+    }
+}
+
+fn texts(page: &MessagePage) -> Vec<&str> {
+    page.messages.iter().map(|message| message.text).collect()
+}
+
+#[test]
+fn a_page_of_the_inbox_reads_only_the_conversations_of_its_items() {
+    let read = ReadInbox { user: user("ada"), reasons: Vec::new(), limit: 2, before: None };
+    let (inbox, _) = repeated_at_ten_times("ada", read, mention_in_channels);
+    assert_eq!((texts(&inbox.page), inbox.page.has_more), (vec!["@ada 299", "@ada 298"], true));
+}
+
+#[test]
+fn only_the_most_active_conversations_are_described() {
+    let (listed, _) = repeated_at_ten_times("ada", ReadMostActive { user: user("ada"), count: 2 }, mention_in_channels);
+    let keys = Vec::from_iter(listed.into_iter().map(|one| one.conversation.channel.name));
+    assert_eq!(keys, [299, 298].map(|number| numbered_channel(number).channel));
+}
+
+#[test]
+fn a_search_among_stars_looks_up_only_its_page() {
+    let (period, resume) = (Period::default(), Box::default());
+    let read = FindMessages { terms: vec![Term::HasStar], period, ids: period, limit: 2, resume };
+    let (hits, work) = repeated_at_ten_times("ada", read, |cluster, count| {
+        for number in 0..count {
+            let posted = cluster.by("bob", rich_post("general", &number.to_string(), Vec::new())).expect("posted");
+            let id = posted.message().expect("a message").id;
+            cluster.by("eve", Star { id }).expect("starred");
+        }
+    });
+    assert_eq!(texts(&hits.page), ["299", "298"]);
+    assert!(work.pairs < 30, "{work:?}");
+}
+
+#[test]
+fn a_rare_user_of_the_audit_trail_is_found_without_reading_other_entries() {
+    let page = ReadAudit { limit: 9, before: None };
+    let read = ReadAuditOf { user: Some(user("p7")), types: vec!["user_added".into()], page };
+    let (found, work) = repeated_at_ten_times("ada", read, |cluster, count| {
+        for number in 0..4 * count {
+            let link = TokenHash(*blake3::hash(&number.to_be_bytes()).as_bytes()).into();
+            cluster.operate(AddUser { user: user(&format!("p{number}")), is_admin: false, link });
+        }
+    });
+    assert_eq!(Vec::from_iter(found.entries.iter().map(|entry| entry.change.user())), [Some(&user("p7"))]);
+    assert_eq!((found.has_more, work.pairs), (false, 0));
+}
+
+#[test]
+fn the_list_of_suspensions_costs_the_same_among_ten_times_the_people() {
+    assert_eq!(repeated_in_larger_team(ReadSuspensions).accounts, []);
+}
+
+#[test]
+fn a_page_before_a_date_skips_the_later_messages_of_an_import() {
+    let period = Period { before: Some(Timestamp(3)), after: None };
+    let read = During { period, read: ReadHistory { channel: channel("general"), page: page(9) } };
+    let (found, work) = repeated_at_ten_times("ada", read, |cluster, count| {
+        for at in (1..=4 * count as u64).map(Timestamp) {
+            cluster.by("bob", rich_post("general", &at.0.to_string(), vec![PostPart::PostedAt(at)])).expect("posted");
+        }
+    });
+    assert_eq!(texts(&found), ["2", "1"]);
+    assert!(work.pairs < 200, "{work:?}");
+}

@@ -8,15 +8,17 @@ use super::matcher::{LOOKUP_WORK, Matcher, PARSE_WORK};
 use crate::inbox::marks;
 use crate::messages::forwards;
 use crate::table::keys;
-use crate::table::kv::{Direction, KeyRange, Result, Table};
-use crate::table::scan::stop_if;
+use crate::table::kv::{Direction, KeyRange, Result};
+use crate::table::memo::{self, Fact};
+use crate::table::scan;
+use crate::table::stamps::STARS;
 use crate::types::model::Message;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::notes::Note;
 use crate::types::time::Timestamp;
 use lockstep_text::{has_markup, parse};
 
-/// Each page looks up the times of all listed messages.
+/// A page may have to look up the times of all listed messages.
 const LISTED_MAX: usize = 5_000;
 
 /// The index asks this for each message, so most texts are not parsed.
@@ -73,13 +75,18 @@ impl<'m> Matcher<'m> {
         self.filters.contains(&&Term::HasLink)
     }
 
-    /// A short list that holds all hits, if one of the filters has such a list.
+    /// A short list that holds all hits, the highest id first, if one of the filters has such a list.
     pub(super) fn listed(&self, channel: Option<&ChannelName>) -> Result<Option<Vec<Timestamp>>> {
         for filter in &self.filters {
             let ids = match (filter, self.reader.name()) {
-                (Term::Among(ids), _) => ids.clone(),
-                (Term::HasStar, _) => self.first_ids(&keys::all_starred(channel))?,
-                (Term::Saved, Some(user)) => self.first_ids(&marks::all_saved(user))?,
+                (Term::Among(ids), _) => highest_first(ids.clone()),
+                (Term::HasStar, _) => {
+                    let name = format!("{STARS}\0{}", channel.map_or("", ChannelName::as_str));
+                    self.first_ids((Fact::StarredIds, &name), &keys::all_starred(channel))?
+                }
+                (Term::Saved, Some(user)) => {
+                    self.first_ids((Fact::SavedIds, user.as_str()), &marks::all_saved(user))?
+                }
                 (Term::Saved | Term::ToMe, None) => Vec::new(),
                 _ => continue,
             };
@@ -91,14 +98,18 @@ impl<'m> Matcher<'m> {
     }
 
     /// Stops at one more than `LISTED_MAX`.
-    fn first_ids(&self, range: &KeyRange) -> Result<Vec<Timestamp>> {
-        let mut ids = Vec::new();
-        self.store.kv().scan(Table::Store, range, Direction::Forward, &mut |key, _| {
-            ids.push(keys::id_of(key)?);
-            Ok(stop_if(ids.len() > LISTED_MAX))
-        })?;
-        Ok(ids)
+    fn first_ids(&self, fact: (Fact, &str), range: &KeyRange) -> Result<Vec<Timestamp>> {
+        memo::recall(self.store.memo(), fact, || {
+            scan::take(self.store.kv(), range, (LISTED_MAX + 1, Direction::Forward), |key, _| keys::id_of(key))
+                .map(highest_first)
+        })
     }
+}
+
+fn highest_first(mut ids: Vec<Timestamp>) -> Vec<Timestamp> {
+    ids.sort_unstable_by(|one, other| other.cmp(one));
+    ids.dedup();
+    ids
 }
 
 #[cfg(test)]

@@ -124,9 +124,9 @@ impl<'b> Best<'b> {
     }
 
     /// The ranks of those messages that exist, are covered by the search, and lie within the bounds.
-    fn ranks_of(&self, walk: &mut Walk<'_>, ids: Vec<Timestamp>) -> Result<BTreeSet<Rank>> {
+    fn ranks_of(&self, walk: &mut Walk<'_>, ids: &[Timestamp]) -> Result<BTreeSet<Rank>> {
         let mut ranks = BTreeSet::new();
-        for id in ids {
+        for &id in ids {
             let Some(block) = blocks::find_block(walk.store, id)? else { continue };
             if walk.covers(&block.channel)? {
                 ranks.extend(self.rank(id, &notes::of(walk.store, &block.channel, id)?));
@@ -145,6 +145,19 @@ impl<'b> Best<'b> {
             }
         }
         Ok(None)
+    }
+
+    /// Like `offer_all`, for ids that descend. An id bounds its rank, so a page can end before the lower ids are looked up.
+    fn offer_listed(&mut self, walk: &mut Walk<'_>, ids: &[Timestamp]) -> Result<Option<Rank>> {
+        let mut waiting = BTreeSet::new();
+        for chunk in ids.chunks(self.limit + 1) {
+            waiting.extend(self.ranks_of(walk, chunk)?);
+            let known_from = Rank::first_at(chunk.last().copied().unwrap_or_default());
+            if let Some(settled) = self.offer_all(walk, waiting.split_off(&known_from))? {
+                return Ok(Some(settled));
+            }
+        }
+        self.offer_all(walk, waiting)
     }
 
     /// Returns the rank from which on all hits are known. `None` if the index is damaged.
@@ -184,7 +197,7 @@ impl<'b> Best<'b> {
                 Revision::Message(id) => changed.push(id),
             }
         }
-        let changed = self.ranks_of(walk, changed)?;
+        let changed = self.ranks_of(walk, &changed)?;
 
         walk.matcher.work = 0;
         let wish = Wish {
@@ -266,8 +279,7 @@ pub(super) fn find(store: &Overlay<'_>, reader: Reader<'_>, read: &FindMessages)
     let mut walk = Walk::new(store, reader, &read.terms, read.period)?;
     let mut best = Best::new(read);
     if let Some(ids) = walk.matcher.listed(walk.channel)? {
-        let ranks = best.ranks_of(&mut walk, ids)?;
-        let settled = best.offer_all(&mut walk, ranks)?.unwrap_or_default();
+        let settled = best.offer_listed(&mut walk, &ids)?.unwrap_or_default();
         return Ok(best.finish(settled, None));
     }
 

@@ -1,7 +1,7 @@
 //! The admins' list of all that is suspended, and of the people who wait for a confirmation.
 
 use crate::accounts::suspension::{self, SuspendedToken, SuspensionReason, TokenCause};
-use crate::accounts::{Account, Record, attributes};
+use crate::accounts::{self, Account, Record, attributes};
 use crate::apps;
 use crate::provisioning::{self, Listing, withheld};
 use crate::request::read::{Cost, Read, Reader};
@@ -10,11 +10,14 @@ use crate::sign_in::waiting;
 use crate::table::failure::Failure;
 use crate::table::keys;
 use crate::table::kv::Result;
+use crate::table::memo::{self, Fact};
 use crate::table::overlay::{Overlay, decode};
+use crate::table::stamps::{LISTINGS, PEOPLE};
 use crate::types::names::{EmailAddress, Label, UserName};
 use crate::types::people::Source;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// A person whom the directory or the provider of single sign-on sends to an account that is closed to them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -79,6 +82,20 @@ fn describe(store: &Overlay<'_>, account: &Account) -> Result<Option<SuspendedAc
     Ok(Some(SuspendedAccount { account: account.clone(), is_app, reasons, until, is_inactive, waiting }))
 }
 
+/// The accounts that can need a decision. A suspended one is disabled, and the directory confirms its own unused ones.
+fn unsettled(store: &Overlay<'_>) -> Result<Vec<UserName>> {
+    memo::recall_with(store.memo(), (Fact::UnsettledAccounts, PEOPLE), &[LISTINGS], || {
+        let mut users = Vec::new();
+        for (key, value) in store.pairs(&keys::accounts(None))? {
+            let account = decode::<Record>(&key, &value)?.named(keys::name_of(&key, 0, UserName::new)?);
+            if account.is_disabled || !(account.was_used() || store.has(&keys::listing(&account.user))?) {
+                users.push(account.user);
+            }
+        }
+        Ok(users)
+    })
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadSuspensions;
 
@@ -93,8 +110,8 @@ impl Read for ReadSuspensions {
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Suspensions, Failure> {
         let mut all = Suspensions::default();
-        for (key, value) in store.pairs(&keys::accounts(None))? {
-            let account = decode::<Record>(&key, &value)?.named(keys::name_of(&key, 0, UserName::new)?);
+        for user in BTreeSet::from_iter(unsettled(store)?.into_iter().chain(withheld::users(store)?)) {
+            let Some(account) = accounts::find_account(store, &user)? else { continue };
             if let Some(described) = describe(store, &account)? {
                 all.accounts.push(described);
             } else if !account.was_used()

@@ -54,6 +54,16 @@ pub(crate) enum Fact {
     Guests,
     /// The conversations in which a user has a star.
     StarredIn,
+    /// The ids of a user's saved messages.
+    SavedIds,
+    /// The ids of the starred messages. Its name is `STARS`, a zero byte, and a channel or nothing.
+    StarredIds,
+    /// See `reads/period.rs`.
+    EarliestTimes,
+    /// Its name comes from `stamps::audit_chunk`.
+    AuditChunk,
+    /// The accounts that are disabled, or unused and not in the company's directory.
+    UnsettledAccounts,
     /// The people whom a source lists. Its name is `LISTINGS`, a zero byte, and the source.
     Listed,
     /// The email addresses in the listings of all sources.
@@ -81,13 +91,17 @@ impl Fact {
             Self::StarredIn => Part::Stars,
             Self::MemberCount => Part::Members,
             Self::Reach | Self::Joined | Self::JoinedGroups | Self::Closings => Part::Access,
-            Self::HasLaterMarks => Part::Saved,
+            Self::HasLaterMarks | Self::SavedIds => Part::Saved,
+            Self::EarliestTimes => Part::PostingTimes,
             Self::Mentioned => Part::Mentions,
             Self::Watching | Self::Choices | Self::NewestDone | Self::NewestPending | Self::NewestReminded => {
                 Part::Marks
             }
             Self::Groups
             | Self::Guests
+            | Self::StarredIds
+            | Self::AuditChunk
+            | Self::UnsettledAccounts
             | Self::Listed
             | Self::ListedAddresses
             | Self::PeopleNames

@@ -10,6 +10,7 @@ use crate::types::names::ChannelName;
 use crate::types::notes::{File, Note};
 use crate::types::polls::Poll;
 use crate::types::time::Timestamp;
+use serde::Deserialize;
 
 pub(crate) fn of(store: &Overlay<'_>, channel: &ChannelName, id: Timestamp) -> Result<Vec<Note>> {
     Ok(store.read(&keys::notes(channel, id))?.unwrap_or_default())
@@ -28,6 +29,13 @@ pub fn is_deleted(notes: &[Note]) -> bool {
 /// The time of posting of the message with this id and these notes.
 pub fn posted_at(id: Timestamp, notes: &[Note]) -> Timestamp {
     notes.iter().find_map(|note| if let Note::PostedAt(at) = note { Some(*at) } else { None }).unwrap_or(id)
+}
+
+/// The `Note::PostedAt` of an encoded record. It sorts first and is variant 0, so no other note is decoded.
+pub(crate) fn stored_posting_time(record: &[u8]) -> Option<Timestamp> {
+    let mut rest = postcard::Deserializer::from_bytes(record);
+    let (_count, variant) = <(u64, u32)>::deserialize(&mut rest).ok()?;
+    if variant == 0 { Timestamp::deserialize(&mut rest).ok() } else { None }
 }
 
 pub fn files(notes: &[Note]) -> &[File] {

@@ -18,7 +18,15 @@ pub(crate) const GROUPS: &str = "groups";
 pub(crate) const GUESTS: &str = "guests";
 pub(crate) const LISTINGS: &str = "listings";
 pub(crate) const PEOPLE: &str = "people";
+pub(crate) const STARS: &str = "stars";
 pub(crate) const TITLES: &str = "titles";
+
+/// This many consecutive entries of the audit trail share a name of `Part::Team`.
+pub(crate) const AUDIT_CHUNK_ENTRIES: u64 = 1 << 10;
+
+pub(crate) fn audit_chunk(number: u64) -> String {
+    format!("audit {}", number / AUDIT_CHUNK_ENTRIES)
+}
 
 /// A kind of data of one name. Each kind has its own table, so that posts do not make rare changes seem frequent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,6 +40,8 @@ pub(crate) enum Part {
     /// Like `Pages`, without the blocks of messages, so that a post leaves the starred list as it is. Each change of a
     /// message in its block also writes the key of that message's text.
     Starred,
+    /// The notes of a conversation's messages whose time of posting is not their id.
+    PostingTimes,
     /// A conversation's members.
     Members,
     /// A channel's messages for all members.

@@ -20,9 +20,14 @@ impl<const FIELDS: usize> TextRows<FIELDS> {
 
     /// The rows that have this text in any of their fields.
     pub(crate) fn containing(&self, text: &str) -> impl Iterator<Item = [&str; FIELDS]> {
-        self.0.split_terminator(ROW_END).filter(move |row| row.contains(text)).map(|row| {
+        let mut rest = self.0.as_str();
+        std::iter::from_fn(move || {
+            let (before, after) = rest.split_at(rest.find(text)?);
+            let row = &rest[before.rfind(ROW_END).map_or(0, |end| end + 1)..before.len() + after.find(ROW_END)?];
+            rest = after.split_once(ROW_END)?.1;
+
             let mut fields = row.split(FIELD_END);
-            std::array::from_fn(|_| fields.next().unwrap_or_default())
+            Some(std::array::from_fn(|_| fields.next().unwrap_or_default()))
         })
     }
 }

@@ -13,9 +13,11 @@ use crate::table::failure::Failure;
 use crate::table::kv::{KeyRange, Result};
 use crate::table::overlay::Overlay;
 use crate::table::{keys, scan};
+use crate::threads;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The conversations that a user is in.
@@ -75,6 +77,50 @@ fn count_mentions(store: &Overlay<'_>, user: &UserName, candidate: &Candidate) -
     let Candidate { channel, mentioned, read, .. } = candidate;
     let own = mentions::count_unread(store.kv(), user, channel, *read)?;
     mentions::add_unread_of_groups(store, (user, channel), (mentioned.groups.as_slice(), *read), own)
+}
+
+/// Sorts the unread conversations first, and then the one with the newest message.
+pub fn activity_order(newest: Option<Timestamp>, read: Option<Timestamp>) -> (bool, Reverse<Option<Timestamp>>) {
+    (newest <= read, Reverse(newest))
+}
+
+/// The first conversations of `ReadJoined` by [`activity_order`].
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadMostActive {
+    pub user: UserName,
+    pub count: usize,
+}
+
+impl Read for ReadMostActive {
+    type Output = Vec<ListedConversation>;
+
+    const COST: Cost = Cost::Scan;
+
+    fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
+        Some(Right::owner_or_operator(caller, &self.user))
+    }
+
+    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Vec<ListedConversation>, Failure> {
+        let mut all = candidates::named(store, &self.user, candidates::joined(store, &self.user)?)?;
+        candidates::read_positions(store, &self.user, &mut all)?;
+
+        let mut sorted = Vec::with_capacity(all.len());
+        for one in &all {
+            sorted.push((activity_order(threads::recall_newest(store, &one.channel)?, one.read), one));
+        }
+        sorted.sort_by_key(|(order, _)| *order);
+
+        let mut listed = Vec::new();
+        for (_, one) in sorted {
+            if listed.len() == self.count {
+                break;
+            }
+            if reader.is_granted(store, &one.channel)? {
+                listed.extend(describe_one(store, &self.user, one)?);
+            }
+        }
+        Ok(listed)
+    }
 }
 
 /// The keys of the conversations that a user is in.

@@ -36,6 +36,11 @@ impl ClientService {
         }
     }
 
+    /// Like `read`, but `None` if the cluster does not know the read yet.
+    pub async fn read_if_known<R: TypedRead>(&self, read: R) -> Result<Option<R::Answer>, ServiceError> {
+        self.fetch_if_known(read).await?.map(|reading| reading.answer()).transpose()
+    }
+
     /// For a read that its caller can do without. `None` if the cluster does not know it yet.
     pub(crate) async fn fetch_if_known<R: TypedRead>(&self, read: R) -> Result<Option<Reading<R>>, ServiceError> {
         match self.fetch(read).await {

@@ -16,6 +16,7 @@ use lockstep_chat::{
 };
 use lockstep_protocol::operation::OperationError;
 use std::collections::BTreeSet;
+use std::sync::atomic::Ordering;
 
 /// Version 13 serves all clients without accounts.
 impl EmptyBefore for ReadLacksAccounts {}
@@ -48,7 +49,10 @@ impl ClientService {
 
     /// The search of version 13 has no stemmer.
     pub(crate) async fn finds_word_forms(&self) -> Result<bool, ServiceError> {
-        self.has_suspensions().await
+        if !self.has_stemmer.load(Ordering::Relaxed) {
+            self.has_stemmer.fetch_or(self.has_suspensions().await?, Ordering::Relaxed);
+        }
+        Ok(self.has_stemmer.load(Ordering::Relaxed))
     }
 
     /// Version 13 suspends nobody, but it withholds the access of the people whom SCIM has deactivated.

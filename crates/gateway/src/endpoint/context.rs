@@ -81,6 +81,11 @@ impl<'a> Context<'a> {
         self.read_raw(read).await
     }
 
+    /// Like `read`, for a faster read that the cluster may not know yet.
+    pub async fn read_if_known<R: TypedRead>(&self, read: R) -> Result<Option<R::Answer>, ApiError> {
+        Ok(self.api.service.read_if_known(self.caller.attach_if_authenticated(read)?).await?)
+    }
+
     /// Fails unless the caller is an admin. Only admins may read the audit trail.
     pub async fn require_admin(&self) -> Result<(), ApiError> {
         self.read(ReadAudit { limit: 1, before: None }).await.map(drop)

@@ -40,7 +40,15 @@ pub async fn listings(service: &ClientService, source: Source) -> Result<Vec<Lis
 
 /// `None` if the cluster does not know this read yet.
 pub async fn listing_page(service: &ClientService, read: ReadListingPage) -> Result<Option<ListingPage>, ServiceError> {
-    service.fetch_if_known(By { caller: operator::caller(), read }).await?.map(|reading| reading.answer()).transpose()
+    service.read_if_known(By { caller: operator::caller(), read }).await
+}
+
+/// The number of active people whom a source lists.
+pub async fn active_people(service: &ClientService, source: Source) -> Result<usize, ServiceError> {
+    match listing_page(service, ReadListingPage { source, skip: 0, limit: 0 }).await? {
+        Some(page) => Ok(page.active),
+        None => Ok(listings(service, source).await?.iter().filter(|one| one.person.is_active).count()),
+    }
 }
 
 /// At least the listings that have this email address.

@@ -2,7 +2,9 @@
 
 use crate::error::ServiceError;
 use crate::service::ClientService;
-use lockstep_chat::{Act, AuditEntry, AuditPage, Label, PAGE_MAX, ReadAudit, RecordAct, TokenId, UserName};
+use lockstep_chat::{
+    Act, AuditEntry, AuditPage, Label, PAGE_MAX, ReadAudit, ReadAuditOf, RecordAct, TokenId, UserName,
+};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::walls::lock_cache;
 use std::net::IpAddr;
@@ -68,6 +70,16 @@ impl Filter {
             && (self.types.is_empty() || self.types.iter().any(|name| name == change.name()))
             && self.since.is_none_or(|since| *at >= since)
             && self.until.is_none_or(|until| *at < until)
+    }
+
+    /// A read that leaves out other users and types on the data node. `None` if the filter has neither.
+    pub fn narrow(&self, page: &ReadAudit) -> Option<ReadAuditOf> {
+        let Self { user, types, .. } = self;
+        (user.is_some() || !types.is_empty()).then(|| ReadAuditOf {
+            user: user.clone(),
+            types: types.clone(),
+            page: page.clone(),
+        })
     }
 
     /// Looks at the entries before the number `next`, until it has `limit` of them or has made `reads_max` reads.

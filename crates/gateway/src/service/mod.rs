@@ -63,6 +63,8 @@ pub struct ClientService {
     is_leaving: Arc<AtomicBool>,
     /// Whether the cluster is known to be closed. A closed cluster is never opened again.
     is_closed: Arc<AtomicBool>,
+    /// Whether the cluster is known to find word forms (`compat/v13.rs`).
+    pub(crate) has_stemmer: Arc<AtomicBool>,
     pub tokens: Tokens,
     pub setbacks: setbacks::Ledger,
     pub(crate) positions: Positions,
@@ -99,6 +101,7 @@ impl ClientService {
             read_permits: Arc::default(),
             is_leaving: Arc::default(),
             is_closed: Arc::default(),
+            has_stemmer: Arc::default(),
             tokens: Tokens::new(sessions),
             positions: Positions::default(),
             event_bytes: EventBytesLimit::default(),

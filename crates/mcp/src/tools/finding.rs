@@ -8,7 +8,8 @@ use jiff::tz::TimeZone;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
     AccountKind, ChannelAttributes, ChannelName, Details, FindChannels, FindMessages, FindUsers, FoundChannel, Hits,
-    Invalid, ListedConversation, Matches, Period, Profile, ReadJoined, Refusal, UserFilter, Window, fold,
+    Invalid, ListedConversation, Matches, Period, Profile, ReadJoined, ReadMostActive, Refusal, UserFilter, Window,
+    activity_order, fold,
 };
 use lockstep_gateway::actions::search::terms_of;
 use lockstep_gateway::endpoint::parameters::Value as _;
@@ -128,7 +129,13 @@ impl Tool for ListConversations {
         let asked = window(self.cursor.as_deref(), self.limit)?;
         let words = self.query.as_deref().and_then(|query| names::status(query.trim_start_matches(['#', '@'])));
         let folded = fold(words.as_ref().map_or("", |words| words.as_str()));
-        let mut joined = context.read_own(ReadJoined { user: context.me()? }).await?;
+        // One more conversation tells that the page ends among the joined ones.
+        let first = ReadMostActive { user: context.me()?, count: asked.skip as usize + asked.limit as usize + 1 };
+        let first = if words.is_none() { context.read_if_known(first).await? } else { None };
+        let mut joined = match first {
+            Some(first) => first,
+            None => context.read_own(ReadJoined { user: context.me()? }).await?,
+        };
         if words.is_some() {
             let window = Window { skip: 0, limit: 100 };
             let find = FindUsers { words: words.clone(), names: None, filter: UserFilter::All, channel: None, window };
@@ -136,9 +143,7 @@ impl Tool for ListConversations {
             let is_named = |member| named.iter().any(|one| one.profile.account.user == member);
             joined.retain(|one| has_words(one, &folded) || one.conversation.members.iter().cloned().any(is_named));
         }
-        joined.sort_by_key(|ListedConversation { conversation: one, .. }| {
-            (one.newest <= one.read, std::cmp::Reverse(one.newest))
-        });
+        joined.sort_by_key(|ListedConversation { conversation: one, .. }| activity_order(one.newest, one.read));
         let mut listed = Vec::from_iter(joined.iter().skip(asked.skip as usize).take(asked.limit as usize).map(own));
         // The public channels follow as a second list. It has the joined ones again, so its pages can be short.
         let count = |length: usize| u32::try_from(length).unwrap_or(u32::MAX);

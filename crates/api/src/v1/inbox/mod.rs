@@ -65,6 +65,11 @@ impl OwnList {
     }
 }
 
+/// For a list that is not in the order of the ids. Its next page begins at the time of this page's last message.
+fn ordered_by_time(page: MessagePage, time_of: impl Fn(Timestamp) -> Option<Timestamp>) -> MessagePage {
+    MessagePage { stopped_at: page.stopped_at.or_else(|| time_of(page.messages.last()?)), ..page }
+}
+
 impl Value for OwnList {
     const DEFAULT: Option<Self> = Some(Self::New);
 
@@ -139,10 +144,8 @@ impl Inbox {
             OwnList::Done => context.read_own(ReadMarked { user, mark: Mark::Done, limit, before }).await?,
             OwnList::Mentions => context.read_own(ReadMentions { user, limit, before }).await?,
             OwnList::Reactions => {
-                // This list is not in the order of the ids, so the next page begins at the time of a reaction.
                 let Annotated { page, by_id } = context.read_own(ReadReacted { user, limit, before }).await?;
-                let last = page.messages.last().and_then(|last| by_id.get(&last).copied());
-                MessagePage { stopped_at: page.stopped_at.or(last), ..page }
+                ordered_by_time(page, |id| by_id.get(&id).copied())
             }
         };
         Ok(Annotated { page, by_id: BTreeMap::new() })

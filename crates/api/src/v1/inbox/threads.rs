@@ -1,6 +1,6 @@
 //! The threads that the caller follows or has not read, and how far the caller has read them.
 
-use super::OwnList;
+use super::{OwnList, ordered_by_time};
 use actix_web::http::Method;
 use lockstep_chat::{
     Annotated, FollowThread, MarkThreadRead, MarkThreadUnread, ReadThreadState, ReadThreads, ReadUnreadThreads,
@@ -84,12 +84,12 @@ impl Endpoint for ListThreads {
         let Limit(limit) = self.limit;
         let before = OwnList::Threads.before(&self.cursor)?;
         let Annotated { page, by_id } = context.read_own(ReadThreads { user: context.me()?, limit, before }).await?;
+        let page = ordered_by_time(page, |id| Some(by_id.get(&id)?.active_at));
         let threads = page.messages.iter().map(|message| FollowedThread {
             read: by_id.get(&message.id).and_then(|state| state.read).map(Id),
             message: MessageJson::new(message, page.notes_of(message.id)),
         });
-        let last = page.messages.last().and_then(|last| Some(by_id.get(&last)?.active_at));
-        let next = OwnList::Threads.cursor(if page.has_more { page.stopped_at.or(last) } else { None });
+        let next = OwnList::Threads.cursor(page.next());
         Reply::of(&ThreadPage { threads: threads.collect(), next, has_more: page.has_more })
     }
 }

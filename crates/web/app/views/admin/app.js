@@ -7,12 +7,13 @@ import { plural, t } from "../../lib/language.js";
 import { showSince } from "../../lib/time.js";
 import { go } from "../../store/router.js";
 import { askAsAdmin } from "../account/password.js";
+import { done } from "../account/secret.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
 import { ErrorNote, Form, Secret } from "../ui/form.js";
 import { openMenu } from "../ui/menu.js";
 import { attempt, isDone, toast } from "../ui/toast.js";
 import { appPath, AppSettings } from "./app-settings.js";
-import { done, Lead, userPath } from "./parts.js";
+import { Lead, userPath } from "./parts.js";
 /** @import { App, GivenUpEvents } from "../../api/types.js" */
 /** @import { AppProps } from "./app-settings.js" */
 

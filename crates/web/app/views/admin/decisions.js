@@ -4,10 +4,10 @@ import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
 import { nameOf } from "../../store/people.js";
 import { askAsAdmin } from "../account/password.js";
+import { done } from "../account/secret.js";
 import { openDialog } from "../ui/dialog.js";
 import { Secret } from "../ui/form.js";
 import { isDone, toast } from "../ui/toast.js";
-import { done } from "./parts.js";
 /** @import { AccountDecision } from "../../api/types.js" */
 
 /** The server's limit for one request. */

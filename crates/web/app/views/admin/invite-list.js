@@ -12,7 +12,7 @@ import { openDialog } from "../ui/dialog.js";
 import { useFocus } from "../ui/focus.js";
 import { copy, ErrorNote, Form } from "../ui/form.js";
 import { attempt, toast } from "../ui/toast.js";
-import { LocalLinkWarning } from "./local-link.js";
+import { LocalLinkWarning } from "../account/local-link.js";
 import { statusOf } from "./status.js";
 /** @import { FoundUser, ListedPerson } from "../../api/types.js" */
 

@@ -8,13 +8,14 @@ import { replace, route } from "../../store/router.js";
 import { session } from "../../store/session.js";
 import { askAsAdmin } from "../account/password.js";
 import { rules } from "../account/single-sign-on.js";
+import { done } from "../account/secret.js";
 import { openDialog } from "../ui/dialog.js";
 import { Check, Field, Form } from "../ui/form.js";
 import { openMenu } from "../ui/menu.js";
 import { inviteGuest } from "./guests.js";
 import { inviteList } from "./invite-list.js";
 import { JoinLink } from "./join-link.js";
-import { done, showLink } from "./parts.js";
+import { showLink } from "./parts.js";
 
 /** @param {{ close: () => void }} props */
 function NewMember({ close }) {

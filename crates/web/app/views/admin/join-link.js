@@ -12,7 +12,7 @@ import { confirmed, openDialog } from "../ui/dialog.js";
 import { copy, Field, Form } from "../ui/form.js";
 import { openMenu } from "../ui/menu.js";
 import { attempt } from "../ui/toast.js";
-import { isLocal, LocalLinkWarning } from "./local-link.js";
+import { isLocal, LocalLinkWarning } from "../account/local-link.js";
 import { Lead } from "./parts.js";
 import { UnusedWarning } from "./unused.js";
 /** @import { JoinLink as Link } from "../../api/types.js" */

@@ -7,11 +7,11 @@ import { showSince } from "../../lib/time.js";
 import { labelOf } from "../../store/channels.js";
 import { nameOf } from "../../store/people.js";
 import { askAsAdmin } from "../account/password.js";
+import { done } from "../account/secret.js";
 import { openDialog } from "../ui/dialog.js";
 import { Check } from "../ui/form.js";
 import { errorOf } from "../ui/toast.js";
 import { showCredentials } from "./app.js";
-import { done } from "./parts.js";
 /** @import { KnownSecret } from "../../api/types.js" */
 
 /** @typedef {Pick<KnownSecret, "kind" | "user" | "id"> & Partial<Pick<KnownSecret, "name" | "channel">>} NamedSecret */

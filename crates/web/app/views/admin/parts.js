@@ -4,10 +4,10 @@ import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { nameOf } from "../../store/people.js";
+import { showSecret } from "../account/secret.js";
 import { openDialog } from "../ui/dialog.js";
-import { Field, Form, Secret } from "../ui/form.js";
+import { Field, Form } from "../ui/form.js";
 import { CANCELLED } from "../ui/saving.js";
-import { LocalLinkWarning } from "./local-link.js";
 /** @import { FoundUser, Invitation } from "../../api/types.js" */
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
@@ -81,21 +81,6 @@ export async function askForText({ title, text, action, testid }, field, save) {
 /** A row of a list `admin-endings`. @param {IconName} sign @param {string} title @param {string} text */
 export const ending = (sign, title, text) =>
   h("li", null, icon(sign), h("div", null, h("b", null, title), h("p", { class: "meta" }, text)));
-
-/** @param {() => void} close */
-export const done = (close) =>
-  h("div", { class: "buttons" }, h("button", { type: "button", class: "button primary", onClick: close }, t("Done")));
-
-/** The server shows a secret only once. @param {{ title: string, label: string, secret: string | null, below?: Child }} shown */
-export const showSecret = ({ title, label, secret, below }) =>
-  openDialog({ title, testid: "new-secret" }, (close) => [
-    secret
-      ? h(Secret, { label, secret })
-      : h("p", { role: "alert" }, t("The link was created, but the server cannot show it again. Create another one.")),
-    secret?.startsWith("http") && h(LocalLinkWarning, { link: secret }),
-    below,
-    done(close),
-  ]);
 
 /** @param {Invitation} invitation @param {boolean} [isReset] @param {Child} [below] */
 export function showLink({ handle, link, mailed, mail_error }, isReset, below) {

@@ -5,10 +5,11 @@ import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
 import { nameOf } from "../../store/people.js";
 import { askAsAdmin } from "../account/password.js";
+import { done } from "../account/secret.js";
 import { openDialog } from "../ui/dialog.js";
 import { Field, Form } from "../ui/form.js";
 import { distinct, endSecrets, secretsField, titleOf } from "./known-secrets.js";
-import { done, ending, showLink, userPath } from "./parts.js";
+import { ending, showLink, userPath } from "./parts.js";
 /** @import { FoundUser, OpenedAccount, Removal, StolenReset } from "../../api/types.js" */
 
 /** A theft may go unnoticed for 30 days. */

@@ -7,13 +7,13 @@ import { plural, t } from "../../lib/language.js";
 import { showDate } from "../../lib/time.js";
 import { nameOf } from "../../store/people.js";
 import { askAsAdmin } from "../account/password.js";
+import { showSecret } from "../account/secret.js";
 import { confirmed } from "../ui/dialog.js";
 import { Check } from "../ui/form.js";
 import { FactRow } from "../ui/setting.js";
 import { attempt, isDone } from "../ui/toast.js";
 import { confirmPeople, resume } from "./decisions.js";
 import { endSecrets, titleOf } from "./known-secrets.js";
-import { showSecret } from "./parts.js";
 /** @import { SuspendedAccount, SuspendedToken, SuspensionList, SuspensionReason } from "../../api/types.js" */
 /** @typedef {{ label: string, run: (chosen: SuspendedAccount[]) => Promise<unknown> }} Decision */
 

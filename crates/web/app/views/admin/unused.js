@@ -5,7 +5,7 @@ import { listed, t } from "../../lib/language.js";
 import { absenceOf, searchPeople } from "../../store/people.js";
 import { useLoad } from "../ui/loading.js";
 import { inviteList } from "./invite-list.js";
-import { Warning } from "./warning.js";
+import { Warning } from "../account/warning.js";
 
 const NAMES_MAX = 3;
 

@@ -9,12 +9,13 @@ import { isPrivate, labelOf } from "../../store/channels.js";
 import { nameOf } from "../../store/people.js";
 import { NewWebhook } from "../account/new-webhook.js";
 import { askAsAdmin } from "../account/password.js";
+import { showSecret } from "../account/secret.js";
 import { channelLine, matchWithPrivate } from "../channels/matches.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
 import { More, usePages } from "../ui/pages.js";
 import { Empty } from "../ui/screen.js";
 import { attempt, toast } from "../ui/toast.js";
-import { actionsColumn, AdminTable, column, Lead, showSecret, wideColumn } from "./parts.js";
+import { actionsColumn, AdminTable, column, Lead, wideColumn } from "./parts.js";
 import { editSecret } from "./webhook-secret.js";
 /** @import { Webhook, WebhookList } from "../../api/types.js" */
 

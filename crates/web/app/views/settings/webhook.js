@@ -7,9 +7,9 @@ import { isJoined } from "../../store/joined.js";
 import { isGuest } from "../../store/session.js";
 import { NewWebhook } from "../account/new-webhook.js";
 import { askWithPassword } from "../account/password.js";
+import { showSecret } from "../account/secret.js";
 import { matchWithPrivate } from "../channels/matches.js";
 import { openDialog } from "../ui/dialog.js";
-import { Secret } from "../ui/form.js";
 import { useLoad } from "../ui/loading.js";
 /** @import { Team } from "../../api/types.js" */
 
@@ -23,9 +23,9 @@ const openNew = (reload) =>
       find: matchJoined,
       noteOf: () => t("The webhook posts in your name. You can revoke it like a token."),
       create: (key) => askWithPassword("POST", `${channelApi(key)}/webhooks`, {}),
-      onCreated({ title, label, secret }) {
+      onCreated(address) {
         reload();
-        openDialog({ title, testid: "new-secret" }, () => h(Secret, { label, secret }));
+        showSecret(address);
       },
       close,
     }));

@@ -1,4 +1,4 @@
-// A warning beside a link that the admin is about to hand out.
+// A warning beside a link that the user is about to hand out.
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
@@ -6,4 +6,4 @@ import { icon } from "../../lib/icons.js";
 
 /** @param {{ testid: string, children?: Child }} props */
 export const Warning = ({ testid, children }) =>
-  h("div", { class: "admin-warning", "data-testid": testid }, icon("warning"), h("p", null, children));
+  h("div", { class: "link-warning", "data-testid": testid }, icon("warning"), h("p", null, children));
