@@ -16,7 +16,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
-from . import calls, company, origin, page, peers, slow, store, years
+from . import calls, company, lists, origin, page, peers, slow, store, years
 from .run import ROOT, Failure, Run, say
 
 PAGE = ROOT / "docs/internals/figures.md"
@@ -35,6 +35,7 @@ PARTS = {
     "team": Part("A small team", company.small),
     "company": Part("A large company", company.large),
     "store": Part("Stored messages", store.measure),
+    "lists": Part("Long lists", lists.measure),
     "years": Part("Ten years on a small machine", years.measure),
     "calls": Part("Calls", calls.measure, has_quick_form=False),
     "rates": Part("Posts and reads", peers.rates),
