@@ -24,7 +24,7 @@ pub struct Group {
 pub const GROUPS: &[Group] = &[
     Group { title: "Run a server", names: &["serve", "service", "join-code", "join", "set", "renew"] },
     Group { title: "Start a cluster", names: &["demo", "init", "node", "gateway"] },
-    Group { title: "Write messages", names: &["post", "edit", "delete", "react", "star"] },
+    Group { title: "Write messages", names: &["post", "edit", "delete", "move", "react", "star"] },
     Group { title: "Read messages", names: &["inbox", "history", "replies", "search", "stars", "tail"] },
     Group { title: "Be on call", names: &["alert"] },
     Group { title: "Manage channels", names: &["channels", "conversations", "retain"] },

@@ -25,7 +25,9 @@ pub use common::operator::Operator;
 pub(crate) use data::backup::nightly::make as make_backup;
 
 use accounts::{app, audit, auth, emoji, group, retain, token, user, webhook};
-use chat::{alert, channels, conversations, edit, history, inbox, post, react, replies, search, star, stars, tail};
+use chat::{
+    alert, channels, conversations, edit, history, inbox, move_thread, post, react, replies, search, star, stars, tail,
+};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use cluster::{abort, health, init, mail, members, process, recover, renew, retry, set, shutdown, status, verify, why};
 use common::{CommandError, block_on};
@@ -168,6 +170,8 @@ enum Command {
     Edit(edit::Edit),
     /// Delete a message, and leave a placeholder
     Delete(edit::Delete),
+    /// Move a message with its replies to another channel, and print its new id
+    Move(move_thread::Arguments),
     /// React to a message, or take the reaction back
     React(react::Arguments),
     /// Star a message, or take the star back
@@ -293,6 +297,7 @@ fn run(command: Command) -> Result<ExitCode, CommandError> {
         Command::Tail(arguments) => block_on(tail::run(arguments)),
         Command::Edit(arguments) => block_on(edit::edit(arguments)),
         Command::Delete(arguments) => block_on(edit::delete(arguments)),
+        Command::Move(arguments) => block_on(move_thread::run(arguments)),
         Command::React(arguments) => block_on(react::run(arguments)),
         Command::Star(arguments) => block_on(star::run(arguments)),
         Command::Renew(arguments) => block_on(renew::run(arguments)),

@@ -230,7 +230,7 @@ impl<'k> Subjects<'k> {
         Self { kv, ahead: BTreeMap::new(), read_bytes: 0, conversations: BTreeMap::new() }
     }
 
-    /// The event must come from this table. Returns `None` if its message has expired, if its account was deleted,
+    /// The event must come from this table. Returns `None` if its message has expired or moved, if its account was deleted,
     /// or if a later piece of a streamed message has replaced it.
     pub fn read(&mut self, event: &Event) -> Result<Option<Subject>> {
         Ok(self.read_now(event)?.map(|subject| subject.as_of(event)))
@@ -268,6 +268,7 @@ impl<'k> Subjects<'k> {
             | Change::ChannelChanged { channel }
             | Change::ChannelEdited { channel, .. }
             | Change::MessagesImported { channel }
+            | Change::MessagesMoved { channel, .. }
             | Change::ConversationClosed { channel, .. }
             | Change::ConversationRead { channel, .. } => self.conversation(channel)?,
             Change::UserChanged { user } => {

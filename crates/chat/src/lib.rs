@@ -17,11 +17,11 @@
 //! 1. The base: [`types`], [`table`], [`request`].
 //! 2. People and places: [`accounts`], [`channels`], [`access`], [`team`], [`jobs`], [`vault`], [`timers`], [`push`], [`mail`],
 //!    [`sign_in`], [`apps`], [`guests`], [`groups`], [`leavers`], [`provisioning`], [`passkeys`],
-//!    [`emoji`], [`assistants`], [`on_call`], [`bookmarks`].
+//!    [`emoji`], [`assistants`], [`on_call`], [`bookmarks`], [`system_messages`].
 //! 3. The parts of a message: [`files`], [`reactions`], [`stars`], [`threads`], [`polls`].
 //! 4. Features that find something: [`inbox`], [`notifications`], [`unread`], [`search`], [`directory`], [`drafts`], [`sidebar`].
 //! 5. Whole messages: [`previews`], [`calls`], [`alerts`], [`messages`], [`code_hosts`], [`later`], [`suspensions`], [`imports`],
-//!    [`lifecycle`], [`retention`], [`erasure`]. [`changes`] reads the lists of several features at once.
+//!    [`lifecycle`], [`moves`], [`retention`], [`erasure`]. [`changes`] reads the lists of several features at once.
 //! 6. The numbered lists, and their users: [`ops`], [`reads`], [`mod@recall`], [`export`], [`restoring`], [`events`].
 //! 7. The frozen rules by which old log entries apply: `replay`.
 //!
@@ -61,6 +61,7 @@ pub mod leavers;
 pub mod lifecycle;
 pub mod mail;
 pub mod messages;
+pub mod moves;
 pub mod notifications;
 pub mod on_call;
 pub mod ops;
@@ -82,6 +83,7 @@ pub mod sidebar;
 pub mod sign_in;
 pub mod stars;
 pub mod suspensions;
+pub mod system_messages;
 pub mod table;
 pub mod team;
 #[cfg(test)]

@@ -201,6 +201,14 @@ pub fn react(id: &str, name: &str, on: bool) -> Call<OneMessage> {
         .with("name", Some(name))
 }
 
+/// Moves a message with its replies to another channel. The answer has the new `id` of that message.
+///
+/// An admin must `confirm` a move that shows the messages of other people to new readers.
+pub fn move_thread(id: &str, channel: &str, confirm: bool) -> Call<Value> {
+    let body = serde_json::json!({ "channel": channel, "confirm": confirm });
+    Call::new("POST", format!("/v1/messages/{}/move", escaped(id))).with_body(&body)
+}
+
 /// Adds or removes the caller's star.
 pub fn star(id: &str, on: bool) -> Call<OneMessage> {
     Call::new(if on { "PUT" } else { "DELETE" }, format!("/v1/messages/{}/star", escaped(id)))

@@ -92,7 +92,8 @@ impl Entry {
             }
             Batch::Abort { .. } | Batch::View(_) => return Vec::new(),
         };
-        let channels: BTreeSet<_> = operations.iter().map(|operation| &operation.channel).collect();
+        let second = operations.iter().filter_map(|logged| logged.operation.action.second_lock());
+        let channels: BTreeSet<_> = operations.iter().map(|logged| &logged.channel).chain(second).collect();
         let exclusive = channels.into_iter().map(|channel| (Resource::Channel(channel.clone()), Mode::Exclusive));
         std::iter::once((Resource::Store, Mode::IntentExclusive)).chain(exclusive).collect()
     }

@@ -109,6 +109,8 @@ draws! { d;
     DeleteChannel { channel: d.channel() },
     RestoreChannel { channel: d.or_odd_channel(&earlier!(d, DeleteChannel).0.channel) },
     EraseChannel { channel: d.or_odd_channel(&earlier!(d, DeleteChannel).0.channel) },
+    MoveThread { id: d.message()?, channel: d.channel(), is_confirmed: d.bool() },
+    DismissAddition { channel: d.channel() },
     RichPost = d.rich_post()?,
     CloseCluster {},
     Vote { id: d.poll()?, chosen: d.poll_vote() },

@@ -46,6 +46,7 @@ pub(crate) const KINDS: &[Kind] = &[
     Kind::ChangeGrant,
     Kind::FireTimer,
     Kind::Post,
+    Kind::MoveThread,
     Kind::SetReminder,
     Kind::ScheduleMessage,
     Kind::ChangeScheduled,
@@ -104,7 +105,8 @@ pub(crate) struct Team {
     /// Also those that have ended.
     tokens: BTreeMap<TokenHash, people::Token>,
     channels: BTreeMap<ChannelName, channels::Channel>,
-    messages: BTreeMap<Timestamp, ChannelName>,
+    /// The channel and the author of each message.
+    messages: BTreeMap<Timestamp, (ChannelName, UserName)>,
     groups: Vec<groups::Group>,
     timers: Vec<Timer>,
     scheduled: BTreeMap<ScheduledId, timers::Scheduled>,
@@ -186,6 +188,7 @@ impl Team {
             Action::DeleteChannel(deleted) => self.delete(by, &deleted.channel)?,
             Action::RestoreChannel(restored) => self.restore(by, &restored.channel)?,
             Action::EraseChannel(erased) => self.erase(&erased.channel)?,
+            Action::MoveThread(thread) => self.move_thread(by, at, thread)?,
             Action::RemoveChannel(removed) => self.remove(by, &removed.channel)?,
             Action::AddMember(added) => self.add_member(by, &added.channel, &added.member)?,
             Action::RemoveMember(removed) => self.remove_member(by, &removed.channel, &removed.member)?,

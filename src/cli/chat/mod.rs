@@ -7,6 +7,7 @@ pub mod conversations;
 pub mod edit;
 pub mod history;
 pub mod inbox;
+pub mod move_thread;
 pub mod post;
 pub mod react;
 pub mod replies;

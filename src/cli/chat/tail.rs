@@ -95,6 +95,8 @@ fn line(event: &Event, paint: Paint) -> String {
         "channel_created" => paint.faint("created the channel"),
         "channel_removed" => paint.faint("removed the channel"),
         "conversation_read" => paint.faint("read the channel"),
+        "messages_moved" if event.json["moved_in"].is_string() => paint.faint("moved a thread to the channel"),
+        "messages_moved" => paint.faint("moved a thread to another channel"),
         "messages_imported" => paint.faint("imported messages"),
         other => paint.faint(&terminal::safe(other)),
     };

@@ -29,6 +29,7 @@ mod languages;
 mod later;
 mod member_webhooks;
 mod messages;
+mod moves;
 mod offline;
 mod on_call;
 mod open_cluster;

@@ -13,6 +13,7 @@ mod full_disks;
 mod idle_peers;
 mod joins;
 mod leaving;
+mod moves;
 mod older_disks;
 mod partitions;
 mod timers;

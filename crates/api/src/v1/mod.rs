@@ -53,6 +53,7 @@ mod stars;
 pub mod storage;
 mod streams;
 pub mod suspensions;
+mod system_messages;
 mod team;
 mod threads;
 mod thumbnails;
@@ -91,6 +92,7 @@ fn frequent_routes() -> Vec<Route> {
         Route::of::<stars::RemoveStar>(),
         Route::of::<messages::GetMessage>(),
         Route::of::<threads::Replies>(),
+        Route::of::<threads::Move>(),
         Route::of::<messages::Edit>(),
         Route::of::<messages::Delete>(),
         Route::of::<reactions::AddReaction>(),
@@ -113,6 +115,7 @@ fn frequent_routes() -> Vec<Route> {
         Route::of::<changes::GetChanges>(),
         Route::of::<session::GetSession>(),
         Route::of::<members::ListMembers>(),
+        Route::of::<system_messages::List>(),
         Route::of::<directory::Users>(),
         Route::of::<directory::Channels>(),
     ]

@@ -1,11 +1,16 @@
-//! Reads threads. A reply is an ordinary post (`messages.rs`).
+//! Reads and moves threads. A reply is an ordinary post (`messages.rs`).
 
 use super::paging::{List, PageJson, Paging};
 use actix_web::http::Method;
-use lockstep_chat::ReadReplies;
-use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Rights, Spec, parameters};
+use lockstep_chat::{MoveThread, ReadReplies};
+use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::Code;
+use lockstep_gateway::json::Id;
+use lockstep_gateway::service::namesakes::TypedChannel;
+use lockstep_parse::names;
 use lockstep_protocol::ids::Timestamp;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
 
 parameters! {
     /// Reads the replies to a message, in pages.
@@ -13,6 +18,13 @@ parameters! {
         /// The message's id.
         id: Timestamp,
         paging: Paging,
+    }
+
+    /// Moves a message with all its replies to another channel. The messages get new ids, and keep their authors and times.
+    /// The author may do that until somebody else has replied. After that, it needs the channel's creator or an admin.
+    pub(super) struct Move {
+        /// The id of the thread's first message.
+        id: Timestamp,
     }
 }
 
@@ -25,5 +37,47 @@ impl Endpoint for Replies {
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         let id = self.id;
         self.paging.answer(context, List::Replies { id }, |page| ReadReplies { id, page }).await
+    }
+}
+
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct MoveTarget {
+    /// The name of the channel to which the thread moves.
+    channel: String,
+    /// An admin must send `true` to move the messages of other people out of a private channel, or to further guests.
+    #[serde(default)]
+    confirm: bool,
+}
+
+impl JsonBody for MoveTarget {
+    const EXAMPLE: &str = r#"{"channel": "design"}"#;
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct MovedThread {
+    /// The new id of the first message.
+    id: Id,
+}
+
+impl Endpoint for Move {
+    const SPEC: Spec = Spec::new("move_thread", Method::POST, "/v1/messages/{id}/move", Rights::All)
+        .errors(&[
+            Code::MessageNotFound,
+            Code::ChannelNotFound,
+            Code::ChannelArchived,
+            Code::AdminNeeded,
+            Code::ConfirmationNeeded,
+            Code::CannotMove,
+        ])
+        .answer_bytes(0);
+    type Body = MoveTarget;
+    type Answer<'a> = MovedThread;
+
+    async fn handle(self, context: &Context<'_>, target: MoveTarget) -> Answered<Self> {
+        let typed = TypedChannel::new(&target.channel, names::channel(target.channel.trim())?);
+        let channel = context.unambiguous(typed).await?;
+        let moved = context.write(MoveThread { id: self.id, channel, is_confirmed: target.confirm }).await?;
+        Reply::of(&MovedThread { id: Id(moved.at) })
     }
 }

@@ -10,10 +10,10 @@ use crate::sign_in::identity;
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::table::memo::{self, Fact};
-use crate::table::overlay::{Overlay, decode};
-use crate::table::{blocks, keys, notes, stamps};
+use crate::table::overlay::Overlay;
+use crate::table::{blocks, notes};
 use crate::types::names::{ChannelName, UserName};
-use crate::types::people::{Reach, Source};
+use crate::types::people::Source;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
@@ -91,7 +91,7 @@ pub struct ReadChannelFacts {
 impl ReadChannelFacts {
     /// Guests are few, and have few conversations. So this costs less than a look at all members.
     fn add_guests(store: &Overlay<'_>, all: &mut [ChannelFacts]) -> Result<()> {
-        for guest in guests(store)? {
+        for guest in reach::guests(store)? {
             let own = reach::conversations(store, &guest)?;
             for one in all.iter_mut().filter(|one| own.contains(&one.channel)) {
                 if crate::accounts::find_active(store, &guest)?.is_some() {
@@ -101,19 +101,6 @@ impl ReadChannelFacts {
         }
         Ok(())
     }
-}
-
-/// Also the disabled ones.
-fn guests(store: &Overlay<'_>) -> Result<Vec<UserName>> {
-    memo::recall(store.memo(), (Fact::Guests, stamps::GUESTS), || {
-        let mut guests = Vec::new();
-        for (key, value) in store.pairs(&keys::all_reaches())? {
-            if decode::<Reach>(&key, &value)? == Reach::Guest {
-                guests.push(keys::name_of(&key, 1, UserName::new)?);
-            }
-        }
-        Ok(guests)
-    })
 }
 
 fn last_post_at(store: &Overlay<'_>, channel: &ChannelName) -> Result<Option<Timestamp>> {

@@ -86,7 +86,7 @@ pub struct EraseTraces {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Traces {
     pub user: UserName,
-    /// Only the first `TRACES_MAX` count. A message that has gone meanwhile is skipped.
+    /// Only the first `TRACES_MAX` count. A message that has gone meanwhile is skipped, and one that has moved is followed.
     pub ids: Vec<Timestamp>,
 }
 
@@ -120,7 +120,11 @@ impl Operation for EraseTraces {
         self.validate(context.store, context.user)?;
         let Traces { user, ids } = &*self.traces;
         for &id in ids.iter().take(TRACES_MAX) {
-            if let Some(block) = blocks::find_block(context.store, id)?.filter(|block| block.channel == self.channel) {
+            let moved = blocks::moved_to(context.store, id)?;
+            let id = moved.unwrap_or(id);
+            if let Some(block) = blocks::find_block(context.store, id)?
+                && (block.channel == self.channel || moved.is_some())
+            {
                 erase_from(context, &block, id, user)?;
             }
         }

@@ -27,6 +27,7 @@ use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, damaged, encode};
 use crate::types::ids::FileId;
 use crate::types::manifest::Manifest;
+use crate::types::model::MessageKey;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::notes::{File, FileInfo};
 use crate::types::packed::Packed;
@@ -216,6 +217,14 @@ pub(crate) fn attach(store: &mut Overlay<'_>, message: Timestamp, files: &[File]
             uploads::count_posted(store, &record.user, bytes.into())?;
             store.put(keys::file(file.id), encode(&Record { message: Some(message), ..record }));
         }
+    }
+    Ok(())
+}
+
+/// Gives a posted file to another message. Its readers are then those of that message.
+pub(crate) fn reattach(store: &mut Overlay<'_>, id: FileId, (channel, message): MessageKey<'_>) -> Result<()> {
+    if let Some(record) = find(store, id)? {
+        store.put(keys::file(id), encode(&Record { channel: channel.clone(), message: Some(message), ..record }));
     }
     Ok(())
 }

@@ -42,7 +42,7 @@ pub(crate) fn id_if_kept(
     Ok(store.get(&keys::notes(channel, id))?.map(|_| id))
 }
 
-/// The instant from which retention counts: the original time of an imported message, and else its id.
+/// The instant from which retention counts: the original time of an imported or moved message, and else its id.
 pub(crate) fn retained_since(kv: &dyn ReadKv, channel: &ChannelName, id: Timestamp) -> Result<Timestamp> {
     let notes = notes::of(&Overlay::new(kv), channel, id)?;
     Ok(source_id(kv, (channel, id), &notes)?.unwrap_or(id))

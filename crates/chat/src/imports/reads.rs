@@ -207,7 +207,7 @@ fn copy(store: &Overlay<'_>, key: MessageKey<'_>, posted_at: Timestamp) -> Resul
                 with.extend(reactions.map(|reaction| ImportedDetail::Reaction(reaction.name, reaction.users)));
             }
             Note::PostedAt(_) | Note::Files(_) | Note::Reactions(_) | Note::Extras(_) => {}
-            Note::Replies { .. } | Note::DeletedReplies { .. } => {}
+            Note::Replies { .. } | Note::DeletedReplies { .. } | Note::MovedFrom(_) => {}
             // No import brings these.
             Note::HasForward | Note::Forward(_) | Note::Preview(_) | Note::NoPreview | Note::Call(_) => {}
             Note::Via(_) | Note::Growing(_) | Note::Streamed(..) | Note::Alert(_) | Note::Poll(_) => {}

@@ -3,7 +3,7 @@
 use super::id_of;
 use crate::table::kv::{Direction, KeyRange, ReadKv, Result};
 use crate::table::overlay::{Overlay, decode};
-use crate::table::{keys, scan};
+use crate::table::{keys, notes, scan};
 use crate::types::model::MessageKey;
 use crate::types::names::ChannelName;
 use crate::types::notes::Note;
@@ -16,9 +16,12 @@ fn posted_at(notes: &[Note]) -> Option<Timestamp> {
     notes.iter().find_map(|note| if let Note::PostedAt(at) = note { Some(*at) } else { None })
 }
 
-/// None for a message that was posted here.
+/// None for a message that was posted in this channel. A moved message was posted under this id in another one.
 pub(crate) fn source_id(kv: &dyn ReadKv, (channel, id): MessageKey<'_>, notes: &[Note]) -> Result<Option<Timestamp>> {
     let Some(posted_at) = posted_at(notes) else { return Ok(None) };
+    if notes::is_moved(notes) {
+        return Ok(Some(posted_at));
+    }
     let known = id_of(&Overlay::new(kv), channel, posted_at)?;
     Ok(known.filter(|known| *known == id).map(|_| posted_at))
 }

@@ -9,6 +9,7 @@
 //! | `e` user, id | a `Pending` mention |
 //! | `f` user, thread | the user's `Follow` |
 //! | `g` thread, user | nothing: the user has a record `f` |
+//! | `j` user, channel | the `Addition` of the user to the channel, until the user has seen it |
 //! | `l` channel, user | nothing: the user has chosen all messages |
 //! | `m` group, channel, id | nothing: the message mentions the group |
 //! | `n` id | the author of the message, and the groups that it mentions |
@@ -132,6 +133,14 @@ pub(super) fn choice(user: &UserName, channel: &ChannelName) -> Vec<u8> {
 
 pub(super) fn all_choices(user: &UserName) -> KeyRange {
     List::of("c", user.as_str()).all()
+}
+
+pub(super) fn addition(user: &UserName, channel: &ChannelName) -> Vec<u8> {
+    compose(Family::Inbox, &["j", user.as_str(), channel.as_str()], None)
+}
+
+pub(super) fn all_additions(user: &UserName) -> KeyRange {
+    List::of("j", user.as_str()).all()
 }
 
 pub(super) fn thread_followers(channel: &ChannelName) -> Vec<u8> {

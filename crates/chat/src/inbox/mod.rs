@@ -3,6 +3,7 @@
 //! No record says that a message is new. `rules.rs` decides that for each read, from positions and choices. So a post
 //! costs the same in a channel of any size. `docs/internals/inbox.md` has the design.
 
+pub mod additions;
 pub(crate) mod arrivals;
 pub(crate) mod candidates;
 pub mod choices;
@@ -12,6 +13,7 @@ pub(crate) mod keys;
 pub mod keywords;
 pub(crate) mod marks;
 pub mod mentions;
+pub(crate) mod moves;
 pub mod ops;
 pub mod past;
 mod places;

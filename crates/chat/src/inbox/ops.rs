@@ -254,6 +254,10 @@ impl MarkItems {
         for &id in self.ids.iter().take(MARKED_MAX) {
             match Failure::separate_fatal(thread_of(store, user, id))? {
                 Ok((channel, thread)) => found.push((id, channel, thread)),
+                Err(Refusal::MessageMoved { to, .. }) => {
+                    let (channel, thread) = thread_of(store, user, to)?;
+                    found.push((to, channel, thread));
+                }
                 Err(refused) => refusal = Some(refused),
             }
         }

@@ -25,7 +25,7 @@ use serde::{Deserialize, Serialize};
 
 const REMINDERS_MAX: usize = 1_000;
 
-fn timer(user: &UserName, id: Timestamp, due_at: Timestamp) -> Timer {
+pub(super) fn timer(user: &UserName, id: Timestamp, due_at: Timestamp) -> Timer {
     Timer { due_at, task: Task::Remind(user.clone(), id) }
 }
 

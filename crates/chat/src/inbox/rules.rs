@@ -51,7 +51,12 @@ impl Item {
             return Ok(store.read(&keys::reminded(user).key(self.id))?.unwrap_or(self.id));
         }
         let pending = if self.is_from_edit { marks::pending(store, user, self.id)? } else { None };
-        Ok(if let Some(Pending::Edit(at) | Pending::Finished(at)) = pending { at } else { self.id })
+        if let Some(Pending::Edit(at) | Pending::Finished(at)) = pending {
+            return Ok(at);
+        }
+        // A move must not cause a second notification.
+        let own = notes::of(store, &self.channel, self.id)?;
+        Ok(if notes::is_moved(&own) { notes::posted_at(self.id, &own) } else { self.id })
     }
 
     /// Whether `@here` is the only reason.
@@ -170,7 +175,7 @@ impl<'a> Standing<'a> {
         let is_mention = match stored {
             Some(Stored::Current) => true,
             Some(Stored::Old) => is_pending || !is_passed,
-            Some(Stored::Keyword) | None => false,
+            Some(Stored::Keyword | Stored::Seen) | None => false,
         } || group_mentions::reaches(store, user, id)?;
         if is_mention || choice.level == Level::Mute || id <= choice.unmuted_at {
             return Ok(is_mention.then_some(Reason::Mention));
@@ -198,10 +203,10 @@ impl<'a> Standing<'a> {
         })
     }
 
-    /// Whether another user wrote the message here, in contrast to an import.
+    /// Whether another user wrote the message here, in contrast to an import or a move.
     fn is_foreign_post(&self, id: Timestamp, notes: &[Note]) -> Result<bool> {
         let Some(block) = blocks::find_block(self.store, id)? else { return Ok(false) };
         let is_imported = self.store.has(&imported(&self.channel, notes::posted_at(id, notes)))?;
-        Ok(!is_imported && blocks::read_at(self.store, &block, id)?.user != *self.user)
+        Ok(!is_imported && !notes::is_moved(notes) && blocks::read_at(self.store, &block, id)?.user != *self.user)
     }
 }

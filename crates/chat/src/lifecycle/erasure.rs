@@ -18,7 +18,7 @@ use crate::types::audit::ChannelAct;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
-use crate::{accounts, calls, channels, messages};
+use crate::{accounts, calls, channels, messages, system_messages};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -117,7 +117,7 @@ fn finish(context: &mut Context<'_, '_, '_>, channel: &ChannelName) -> Result<()
     super::record(context, channel, ChannelAct::Erased)
 }
 
-/// Removes the members, the further names and the properties, so that a later channel with this key inherits nothing.
+/// Removes the members, the further names, the system messages and the properties, so that a later channel with this key inherits nothing.
 fn clear(store: &mut Overlay<'_>, channel: &ChannelName) -> Result<()> {
     for member in memberships::all_members(store, channel)? {
         memberships::remove_member(store, channel, &member)?;
@@ -128,6 +128,7 @@ fn clear(store: &mut Overlay<'_>, channel: &ChannelName) -> Result<()> {
         }
     }
 
+    system_messages::remove_until(store, channel, Timestamp(u64::MAX), usize::MAX)?;
     conversations::reset_details(store, channel, Details::default())?;
     store.delete(keys::details(channel)); // A reset keeps the retention period.
     Ok(())

@@ -30,7 +30,7 @@ impl TextHash {
     }
 }
 
-pub(super) fn key(id: Timestamp) -> Vec<u8> {
+pub(crate) fn key(id: Timestamp) -> Vec<u8> {
     compose(Family::Forward, &[], Some(id.0))
 }
 

@@ -101,6 +101,9 @@ pub(crate) fn with_notes(store: &Overlay<'_>, mut page: MessagePage, mut known: 
 pub(crate) fn remove_records(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<()> {
     let mut notes = notes::of(store, channel, id)?;
     let thread = notes::thread(&notes).map(|(thread, _)| thread);
+    if notes::is_moved(&notes) {
+        store.delete(keys::moved_by_time(channel, notes::posted_at(id, &notes), id));
+    }
     previews::remove(store, id, &mut notes);
     polls::remove(store, (channel, id), &notes)?;
     for note in notes {

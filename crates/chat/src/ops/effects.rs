@@ -6,7 +6,7 @@ use crate::accounts::UserChange;
 use crate::accounts::attributes::AccountAttribute;
 use crate::groups::roles;
 use crate::imports::update;
-use crate::inbox::{arrivals, keywords, reacted};
+use crate::inbox::{additions, arrivals, keywords, reacted};
 use crate::leavers::suspend;
 use crate::mail::addresses;
 use crate::mail::link_notices;
@@ -30,14 +30,36 @@ use crate::types::events::{Change, Event};
 use crate::types::feature::Feature;
 use crate::types::old_rule::OldRule;
 use crate::types::people::{PeopleAct, Reach};
-use crate::{accounts, alerts, drafts, guests, later, leavers, on_call, provisioning, sidebar, sign_in, team};
+use crate::{
+    accounts, alerts, drafts, guests, later, leavers, on_call, provisioning, sidebar, sign_in, system_messages, team,
+};
 use std::collections::BTreeSet;
 
 type Followed = Result<(), Failure>;
 
 pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Followed {
     action.follow_effect(context)?;
-    Ok(follow_removals(context)?)
+    follow_removals(context)?;
+    if context.has(Feature::ChannelTraces) {
+        system_messages::record(context);
+    }
+    Ok(())
+}
+
+/// Default channels and groups add members, too, but nobody has chosen those channels for the person.
+pub(super) fn tell_added_members<O>(_: &O, context: &mut Context<'_, '_, '_>) -> Followed {
+    if !context.has(Feature::ChannelTraces) {
+        return Ok(());
+    }
+
+    for Event { change, .. } in context.own_events().to_vec() {
+        if let Change::MemberAdded { channel, member } = &change {
+            additions::add(context, channel, member)?;
+        } else if let Change::ConversationOpened { channel, members } = &change {
+            members.iter().try_for_each(|member| additions::add(context, channel, member))?;
+        }
+    }
+    Ok(())
 }
 
 pub(super) fn welcome_caller(_: &UseJoinLink, context: &mut Context<'_, '_, '_>) -> Followed {
@@ -142,13 +164,12 @@ pub(super) fn fill_inboxes(post: &Post, context: &mut Context<'_, '_, '_>) -> Fo
 pub(super) fn list_reaction(_: &React, context: &mut Context<'_, '_, '_>) -> Followed {
     // A repeated reaction emits no event.
     if context.has(Feature::ReactionLists)
-        && let Some(Event { at, change: Change::MessageReacted { channel, id, on: true, .. }, .. }) =
-            context.events.last()
-        && *at == context.at
+        && let [Event { change: Change::MessageReacted { channel, id, on: true, .. }, .. }] = context.own_events()
     {
         let author = blocks::read(context.store, channel, *id)?.user;
         if author != *context.user {
-            reacted::add(context.store, &author, *id, *at)?;
+            let (id, at) = (*id, context.at);
+            reacted::add(context.store, &author, id, at)?;
         }
     }
     Ok(())
@@ -241,20 +262,24 @@ fn follow_removals(context: &mut Context<'_, '_, '_>) -> Result<()> {
     let mut leavers = Vec::new();
     let mut suspended = Vec::new();
     let mut left_channels = BTreeSet::new();
-    for event in context.events.iter().rev().take_while(|event| event.at == context.at) {
+    let mut former_members = Vec::new();
+    for event in context.own_events().iter().rev() {
         let change = event.change.account();
         if let Some(AccountChange::Disabled { user }) = change {
             leavers.push(user.clone());
         } else if let Some(AccountChange::People { user, act: PeopleAct::Suspended }) = change {
             suspended.push(user.clone());
-        } else if let Change::MemberRemoved { channel, .. } = &event.change
-            && context.has(Feature::ReviewsOfMembers)
-            && restrictions::is_private(context.store, channel)?
-        {
-            left_channels.insert(channel.clone());
+        } else if let Change::MemberRemoved { channel, member } = &event.change {
+            former_members.push((channel.clone(), member.clone()));
         }
     }
 
+    for (channel, member) in former_members {
+        additions::remove(context.store, &channel, &member)?;
+        if context.has(Feature::ReviewsOfMembers) && restrictions::is_private(context.store, &channel)? {
+            left_channels.insert(channel);
+        }
+    }
     for channel in &left_channels {
         on_call::hooks::follow_lost_channel(context, channel)?;
     }

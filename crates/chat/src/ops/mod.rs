@@ -11,6 +11,7 @@ mod effects;
 mod enrich;
 mod fire;
 mod growth;
+mod moved;
 pub(crate) mod outcome;
 mod reading;
 mod rules;
@@ -43,6 +44,7 @@ pub use crate::files::text::AddFileText;
 pub use crate::groups::ops::*;
 pub use crate::guests::{AddGuest, GUEST_CHANNELS_MAX, GuestAccess, LimitApp, ReachChange, SetReach};
 pub use crate::imports::ops::*;
+pub use crate::inbox::additions::DismissAddition;
 pub use crate::inbox::keywords::NoteKeywords;
 pub use crate::inbox::ops::*;
 pub use crate::inbox::reminders::SetReminder;
@@ -56,6 +58,7 @@ pub use crate::mail::addresses::ChangeEmail;
 pub use crate::mail::links::{FinishLinkMail, MailInvitation, RequestReset};
 pub use crate::messages::ops::*;
 pub use crate::messages::streams::{AddPiece, FinalText, FinishMessage, StopMessage, TextPiece};
+pub use crate::moves::MoveThread;
 pub use crate::on_call::ops::*;
 pub use crate::passkeys::ops::{ChangePasskeys, PasskeyChange};
 pub use crate::passkeys::session::{PasskeyAssertion, UsePasskey};
@@ -270,8 +273,8 @@ operations! {
     SetPassword effect follow_own_devices,
     CreateToken rule unpaused_owner effect end_pause_by_session,
     RevokeToken effect end_devices_of_session,
-    OpenConversation,
-    AddMember,
+    OpenConversation effect tell_added_members,
+    AddMember effect tell_added_members,
     RemoveMember,
     ChangeChannel rule keep_on_call_channel_open,
     ChangeUser rule changeable_user effect own_admin_role,
@@ -404,6 +407,8 @@ operations! {
     RestoreChannel since 14,
     EraseChannel since 14,
     AddFileText since 14,
+    MoveThread since 14,
+    DismissAddition since 14,
 }
 
 impl Action {

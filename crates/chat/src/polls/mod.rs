@@ -101,6 +101,20 @@ pub(crate) fn fire(context: &mut Context<'_, '_, '_>, id: Timestamp) -> Result<(
     Ok(())
 }
 
+/// Copies the votes, and the timer of an open poll.
+pub(crate) fn copy(store: &mut Overlay<'_>, from: MessageKey<'_>, to: MessageKey<'_>, poll: &Poll) -> Result<()> {
+    if poll.closed_at.is_none()
+        && let Some(timer) = timer(to.1, &poll.terms)
+    {
+        timer.start(store);
+    }
+
+    for (old, vote) in store.pairs(&votes(from, None))? {
+        store.put(key(to, &voter_of(&old)?), vote);
+    }
+    Ok(())
+}
+
 /// Removes the votes and the timer, if the message has a poll. The caller removes the note.
 pub(crate) fn remove(store: &mut Overlay<'_>, message: MessageKey<'_>, all: &[Note]) -> Result<()> {
     let Some(poll) = notes::poll(all) else { return Ok(()) };

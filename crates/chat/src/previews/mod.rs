@@ -23,7 +23,7 @@ use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-fn picture_key(id: Timestamp) -> Vec<u8> {
+pub(crate) fn picture_key(id: Timestamp) -> Vec<u8> {
     compose(Family::Preview, &[], Some(id.0))
 }
 

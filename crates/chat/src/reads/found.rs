@@ -32,6 +32,7 @@ use crate::files::seal::PiecePlace;
 use crate::files::usage::FileUsage;
 use crate::groups::reads::{FoundGroup, Visibility};
 use crate::imports::reads::ImportAnswer;
+use crate::inbox::additions::Addition;
 use crate::inbox::reads::{Summary, ThreadState};
 use crate::inbox::reminders::LaterMarks;
 use crate::inbox::rules::Reason;
@@ -65,6 +66,7 @@ use crate::sidebar::Sidebar;
 use crate::sign_in::{Concealed, SignInState};
 use crate::suspensions::pauses::{Pause, ProviderUser};
 use crate::suspensions::reads::Suspensions;
+use crate::system_messages::SystemMessagePage;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::team::Team;
@@ -267,6 +269,8 @@ found! {
     /// With the time of the last change of a restriction.
     VisibilityWithRestrictions(Box<Visibility>, Timestamp),
     Reacted(Box<Self>, BTreeMap<Timestamp, Timestamp>),
+    SystemMessages(SystemMessagePage) as plain,
+    Additions(Vec<Addition>) as plain,
 }
 
 impl From<Box<Visibility>> for Found {

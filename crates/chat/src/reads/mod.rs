@@ -38,6 +38,7 @@ pub use crate::files::seal::{PiecePlace, ReadPiece};
 pub use crate::files::usage::{FileSum, FileUsage, ReadFileBytes, ReadFileUsage};
 pub use crate::groups::reads::*;
 pub use crate::imports::reads::*;
+pub use crate::inbox::additions::{Addition, ReadAdditions};
 pub use crate::inbox::keywords::ReadKeywords;
 pub use crate::inbox::past::ReadMentions;
 pub use crate::inbox::reacted::ReadReacted;
@@ -73,6 +74,7 @@ pub use crate::sign_in::ReadSignIn;
 pub use crate::stars::reads::*;
 pub use crate::suspensions::pauses::{Pause, ProviderUser, ReadPauses, ReadProviderUsers};
 pub use crate::suspensions::reads::{ReadSuspensions, SuspendedAccount, Suspensions, WaitingPerson};
+pub use crate::system_messages::{ReadSystemMessages, SystemChange, SystemMessage, SystemMessagePage};
 pub use crate::team::{ReadHasPreviews, ReadMailTextHidden, ReadMemberWebhooks, ReadTeam, ReadTeamName};
 pub use crate::threads::reads::*;
 pub use crate::timers::ReadTimers;
@@ -94,6 +96,7 @@ use crate::types::model::{Page, Period};
 use crate::types::names::{ChannelName, UserName};
 use crate::types::nesting::wrapped;
 use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::fmt::Debug;
 
@@ -364,6 +367,8 @@ reads! {
     Reacted(ReadReacted) since 14 unsimulated,
     MostActive(ReadMostActive) since 14 unsimulated,
     AuditOf(ReadAuditOf) since 14 unsimulated,
+    SystemMessages(ReadSystemMessages) since 14 unsimulated,
+    Additions(ReadAdditions) since 14 unsimulated,
 }
 
 impl Query {
@@ -376,6 +381,7 @@ impl Query {
             | Self::Stars(ReadStars { channel, .. })
             | Self::Channel(ReadChannel { channel })
             | Self::Bookmarks(ReadBookmarks { channel })
+            | Self::SystemMessages(ReadSystemMessages { channel, .. })
             | Self::Members(ReadMembers { channel, .. })
             | Self::CallToJoin(ReadCallToJoin { channel })
             | Self::FindUsers(FindUsers { channel: Some(channel), .. }) => vec![channel],
@@ -385,6 +391,20 @@ impl Query {
                 terms.filter_map(|term| if let Term::In(channel) = term { Some(channel) } else { None }).collect()
             }
             _ => Vec::new(),
+        }
+    }
+
+    /// The message that a client has named. A gateway replaces it after `Refusal::MessageMoved`.
+    pub fn message_mut(&mut self) -> Option<&mut Timestamp> {
+        match self {
+            Self::By(_, query) | Self::During(_, query) => query.message_mut(),
+            Self::Message(ReadMessage { id })
+            | Self::Replies(ReadReplies { id, .. })
+            | Self::ThreadState(ReadThreadState { thread: id, .. })
+            | Self::PreviewPicture(ReadPreviewPicture { id })
+            | Self::Vote(ReadVote { id, .. })
+            | Self::Voters(ReadVoters { id, .. }) => Some(id),
+            _ => None,
         }
     }
 

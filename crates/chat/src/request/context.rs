@@ -68,6 +68,11 @@ impl Context<'_, '_, '_> {
         }
     }
 
+    /// The events that this operation has emitted so far.
+    pub(crate) fn own_events(&self) -> &[Event] {
+        &self.events[self.events.iter().rposition(|event| event.at != self.at).map_or(0, |last| last + 1)..]
+    }
+
     /// Tells the user's devices to read a list again.
     pub(crate) fn emit_list(&mut self, user: &UserName, list: PersonalList) {
         self.emit(Change::ListChanged { user: user.clone(), list });

@@ -7,11 +7,11 @@
 
 use crate::request::restrictions;
 use crate::table::blocks::{self, BlockRef};
-use crate::table::failure::{Failure, require};
+use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::table::memo::{self, Fact};
-use crate::table::overlay::Overlay;
-use crate::table::{keys, scan};
+use crate::table::overlay::{Overlay, decode};
+use crate::table::{keys, scan, stamps};
 use crate::types::events::ACCOUNTS;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::people::Reach;
@@ -26,6 +26,19 @@ pub(crate) fn of(store: &Overlay<'_>, user: &UserName) -> Result<Reach> {
 
 pub(crate) fn is_guest(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
     Ok(of(store, user)? == Reach::Guest)
+}
+
+/// All guests, also the disabled ones.
+pub(crate) fn guests(store: &Overlay<'_>) -> Result<Vec<UserName>> {
+    memo::recall(store.memo(), (Fact::Guests, stamps::GUESTS), || {
+        let mut guests = Vec::new();
+        for (key, value) in store.pairs(&keys::all_reaches())? {
+            if decode::<Reach>(&key, &value)? == Reach::Guest {
+                guests.push(keys::name_of(&key, 1, UserName::new)?);
+            }
+        }
+        Ok(guests)
+    })
 }
 
 /// The conversations of a grant, as far as its person may see them. Stored: add new variants at the end.
@@ -116,11 +129,21 @@ impl<'a> Reader<'a> {
         Ok(is_open || store.has(&keys::member(channel, user))?)
     }
 
-    /// The block of a message, if the message exists and the reader may see it.
+    /// The block of a message, if the message exists and the reader may see it. Only a reader of its new channel learns
+    /// that it has moved.
     pub(crate) fn require_message(self, store: &Overlay<'_>, id: Timestamp) -> Result<BlockRef, Failure> {
-        let block = blocks::find_block(store, id)?.ok_or(Refusal::MessageNotFound(id))?;
-        require(self.may_see(store, &block.channel)?, Refusal::MessageNotFound(id))?;
-        Ok(block)
+        if let Some(block) = self.visible_block(store, id)? {
+            return Ok(block);
+        }
+        match blocks::moved_to(store, id)? {
+            Some(to) if self.visible_block(store, to)?.is_some() => Err(Refusal::MessageMoved { id, to }.into()),
+            Some(_) | None => Err(Refusal::MessageNotFound(id).into()),
+        }
+    }
+
+    fn visible_block(self, store: &Overlay<'_>, id: Timestamp) -> Result<Option<BlockRef>> {
+        let Some(block) = blocks::find_block(store, id)? else { return Ok(None) };
+        Ok(self.may_see(store, &block.channel)?.then_some(block))
     }
 
     /// All conversations that the reader sees, by key. `None` if the reader also sees all public channels.

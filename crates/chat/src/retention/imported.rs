@@ -5,9 +5,9 @@
 
 use super::removal::Removal;
 use crate::imports::records;
+use crate::table::keys;
 use crate::table::kv::{KeyRange, Result};
 use crate::table::overlay::{Overlay, decode, encode};
-use crate::table::{blocks, keys};
 use crate::types::names::ChannelName;
 use crate::types::time::Timestamp;
 
@@ -37,13 +37,8 @@ pub(super) fn remove(
     let channel = removal.channel;
     for (posted_at, id) in due(store, channel, cutoff, limit)? {
         // Every imported message has notes until it is removed.
-        if store.has(&keys::notes(channel, id))? {
-            let Some(block) = blocks::find_block(store, id)? else {
-                break; // This entry imports it, and writes its block last.
-            };
-            let author = blocks::read_at(store, &block, id)?.user;
-            blocks::remove_one(store, id)?;
-            removal.remove_records(store, id, author)?;
+        if store.has(&keys::notes(channel, id))? && !removal.remove_one(store, id)? {
+            break;
         }
         store.put(records::expired_before(channel), encode(&Timestamp(posted_at.0.saturating_add(1))));
     }

@@ -5,6 +5,7 @@
 //! log, so all replicas remove the same messages. An open alert stays, with the other messages of its block.
 
 mod imported;
+mod moved;
 pub mod ops;
 pub mod reads;
 mod removal;
@@ -22,7 +23,7 @@ use crate::types::feature::Feature;
 use crate::types::model::MessageKey;
 use crate::types::names::ChannelName;
 use crate::types::time::Timestamp;
-use crate::{alerts, imports, lifecycle};
+use crate::{alerts, imports, lifecycle, system_messages};
 use removal::Removal;
 use std::collections::BTreeSet;
 
@@ -65,7 +66,7 @@ pub(crate) fn expire(
 }
 
 /// Removes the expired messages of a channel in whole blocks, oldest first. Stops at a block with an unexpired message.
-/// Once no whole block is left, it removes single imported messages.
+/// Once no whole block is left, it removes single imported and moved messages.
 fn remove_old(context: &mut Context<'_, '_, '_>, channel: &ChannelName, now: Timestamp, age: Age) -> Result<()> {
     let store = &mut *context.store;
     let Some(retention_us) = conversations::details(store, channel)?.retention_us else { return Ok(()) };
@@ -82,7 +83,9 @@ fn remove_old(context: &mut Context<'_, '_, '_>, channel: &ChannelName, now: Tim
     }
     if old.is_empty() && age == Age::SincePosted {
         imported::remove(store, &mut removal, cutoff, REMOVED_MAX)?;
+        moved::remove(store, &mut removal, cutoff, REMOVED_MAX)?;
     }
+    system_messages::remove_until(store, channel, cutoff, REMOVED_MAX)?;
 
     if context.has(Feature::ExpiredThreads) {
         removal.repair_threads(context.store, context.at)?;
@@ -107,9 +110,12 @@ pub(crate) fn expired(kv: &dyn ReadKv, now: Timestamp, age: Age) -> Result<Vec<C
     for (channel, retention_us) in scan::all(kv, &keys::all_details(), read)? {
         let Some(retention_us) = retention_us else { continue };
         let cutoff = Timestamp(now.0.saturating_sub(retention_us));
-        let kept = kept_in(&Overlay::new(kv), &channel)?;
+        let store = Overlay::new(kv);
+        let kept = kept_in(&store, &channel)?;
         if !blocks::old_blocks(kv, &channel, cutoff, &kept, |id| age.begins(kv, (&channel, id), now), 1)?.is_empty()
-            || age == Age::SincePosted && !imported::due(&Overlay::new(kv), &channel, cutoff, 1)?.is_empty()
+            || age == Age::SincePosted && !imported::due(&store, &channel, cutoff, 1)?.is_empty()
+            || !moved::due(&store, &channel, cutoff, 1)?.is_empty()
+            || system_messages::has_until(&store, &channel, cutoff)?
         {
             names.push(channel);
         }

@@ -2,8 +2,8 @@
 
 use crate::messages;
 use crate::table::kv::Result;
-use crate::table::notes;
 use crate::table::overlay::Overlay;
+use crate::table::{blocks, notes};
 use crate::threads::{self, deleted, expired};
 use crate::types::names::{ChannelName, UserName};
 use crate::types::notes::Note;
@@ -29,6 +29,15 @@ pub(super) struct Removal<'c> {
 impl<'c> Removal<'c> {
     pub(super) fn of(channel: &'c ChannelName) -> Self {
         Self { channel, threads: BTreeMap::new() }
+    }
+
+    /// Returns false if this entry brings the message, because it writes its block last.
+    pub(super) fn remove_one(&mut self, store: &mut Overlay<'_>, id: Timestamp) -> Result<bool> {
+        let Some(block) = blocks::find_block(store, id)? else { return Ok(false) };
+        let author = blocks::read_at(store, &block, id)?.user;
+        blocks::remove_one(store, id)?;
+        self.remove_records(store, id, author)?;
+        Ok(true)
     }
 
     /// The caller has taken the message out of its block.

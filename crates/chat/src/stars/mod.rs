@@ -90,6 +90,15 @@ pub(crate) fn set(
     Ok(Some((names_of(&users, &bitmap), true)))
 }
 
+pub(crate) fn copy(store: &mut Overlay<'_>, from: MessageKey<'_>, to: MessageKey<'_>) -> Result<()> {
+    let (users, _) = names(store, from, &current(store, from.0, from.1)?)?;
+    for user in users {
+        store.put(keys::user_star(to.0, &user, to.1), Vec::new());
+    }
+    store.copy(&keys::stars(from.0, from.1), keys::stars(to.0, to.1))?;
+    user_list(from).copy_to(store, to)
+}
+
 pub(crate) fn clear(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<()> {
     let (users, _) = names(store, (channel, id), &current(store, channel, id)?)?;
     for user in users {

@@ -81,10 +81,13 @@ impl BlockRef {
     }
 }
 
+/// The id, the author and the text. Only a message that comes from the store owns them.
+type NewMessage<'e> = (Timestamp, Cow<'e, str>, Cow<'e, str>);
+
 /// The messages that one entry posts, in order.
 #[derive(Default)]
 pub(crate) struct NewMessages<'e> {
-    channels: BTreeMap<Cow<'e, ChannelName>, Vec<Record<'e>>>,
+    channels: BTreeMap<Cow<'e, ChannelName>, Vec<NewMessage<'e>>>,
 }
 
 impl<'e> NewMessages<'e> {
@@ -94,13 +97,19 @@ impl<'e> NewMessages<'e> {
     }
 
     /// The id must be above all earlier ones.
-    pub(crate) fn add(&mut self, channel: &'e ChannelName, record: Record<'e>) {
-        self.channels.entry(Cow::Borrowed(channel)).or_default().push(record);
+    pub(crate) fn add(&mut self, channel: &'e ChannelName, (id, user, text): Record<'e>) {
+        self.channels.entry(Cow::Borrowed(channel)).or_default().push((id, user.into(), text.into()));
     }
 
     /// Like `add`, for an operation that finds its channel in the store.
-    pub(crate) fn add_owned(&mut self, channel: ChannelName, record: Record<'e>) {
-        self.channels.entry(Cow::Owned(channel)).or_default().push(record);
+    pub(crate) fn add_owned(&mut self, channel: ChannelName, (id, user, text): Record<'e>) {
+        self.channels.entry(Cow::Owned(channel)).or_default().push((id, user.into(), text.into()));
+    }
+
+    /// Like `add`, for a message that has left another channel.
+    pub(crate) fn add_moved(&mut self, channel: &'e ChannelName, id: Timestamp, Message { user, text, .. }: &Message) {
+        let message = (id, user.as_str().to_owned().into(), text.as_str().to_owned().into());
+        self.channels.entry(Cow::Borrowed(channel)).or_default().push(message);
     }
 
     /// Drops the messages with a higher id. Returns how many there were.
@@ -128,7 +137,8 @@ impl<'e> NewMessages<'e> {
             let mut rest = posted.as_slice();
             while let [(oldest, ..), ..] = rest {
                 let (block, others) = rest.split_at(block_length(rest));
-                changes.put(keys::block(segment.begins, channel, *oldest), page::pack(block.iter().rev().copied()));
+                let records = block.iter().rev().map(|(id, user, text)| (*id, &**user, &**text));
+                changes.put(keys::block(segment.begins, channel, *oldest), page::pack(records));
                 ages.push(block.iter().map(|(id, ..)| newest.0 - id.0).collect());
                 rest = others;
             }
@@ -140,9 +150,9 @@ impl<'e> NewMessages<'e> {
 }
 
 /// How many of these messages go into the next block.
-fn block_length(posted: &[Record<'_>]) -> usize {
+fn block_length(posted: &[NewMessage<'_>]) -> usize {
     let mut bytes = 0;
-    let is_continued = |(.., text): &&Record<'_>| {
+    let is_continued = |(.., text): &&NewMessage<'_>| {
         let is_continued = bytes < BLOCK_BYTES_MAX;
         bytes += text.len();
         is_continued
@@ -166,6 +176,15 @@ pub(crate) fn find_block(store: &Overlay<'_>, id: Timestamp) -> Result<Option<Bl
         Ok(Some(BlockRef { channel, segment, oldest: Timestamp(newest.0.saturating_sub(oldest)) }))
     })?;
     Ok(found.flatten())
+}
+
+/// The last id of a message that has moved. That message may be gone since.
+pub(crate) fn moved_to(store: &Overlay<'_>, id: Timestamp) -> Result<Option<Timestamp>> {
+    let mut last = id;
+    while let Some(next) = store.read::<Timestamp>(&keys::moved_to(last))?.filter(|next| *next > last) {
+        last = next;
+    }
+    Ok((last != id).then_some(last))
 }
 
 /// A channel's oldest blocks that hold no message younger than `cutoff`. Stops once they hold `messages_max` messages.

@@ -136,6 +136,7 @@ families! {
     NameBinding = b"Gb\0" => Content,
     Bookmarks = b"Gbookmarks\0" => Content,
     Call = b"Scall\0" => Content,
+    SystemMessages = b"Ssystem\0" => Content,
 
     // Messages.
     Block = b"m" => Content,
@@ -164,6 +165,8 @@ families! {
     HostCardOf = b"Shost-card-of\0" => Content,
     RecentWrites = b"Sonce\0" => Content,
     Import = b"I" => Content,
+    MovedTo = b"Smoved-to\0" => Content,
+    MovedByTime = b"Smoved-by-time\0" => Content,
 
     // Files and pictures.
     File = b"F" => Content,

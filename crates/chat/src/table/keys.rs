@@ -120,6 +120,9 @@
 //! | `S` `alert` | the lists, timelines and rings of alerts: `alerts/mod.rs` |
 //! | `S` `webhook`, id as text | the webhook's secret; with a bucket: the digests of its last deliveries (`code_hosts`) |
 //! | `S` `host-card`, channel, webhook, subject | the card of a pull request or an issue; `S` `host-card-of`, id holds this key |
+//! | `S` `moved-to`, id | the id that this message got when it moved; the record stays for ever (`moves`) |
+//! | `S` `moved-by-time`, channel, time, id | nothing: a message that has moved here, under its time of posting |
+//! | `S` `system`, channel, timestamp | the system messages of one operation (`system_messages`) |
 //! | `J` id | a profile picture |
 //! | `y` | nothing: the cluster is closed |
 //! | `z` hash | the token that has this hash |
@@ -352,6 +355,15 @@ pub(crate) fn origin(channel: &ChannelName) -> Vec<u8> {
 /// An imported message, by its timestamp at the source.
 pub(crate) fn imported(channel: &ChannelName, posted_at: Timestamp) -> Vec<u8> {
     compose(Family::Import, &["m", channel.as_str()], Some(posted_at.0))
+}
+
+pub(crate) fn moved_to(id: Timestamp) -> Vec<u8> {
+    compose(Family::MovedTo, &[], Some(id.0))
+}
+
+/// Sorts the earliest message first.
+pub(crate) fn moved_by_time(channel: &ChannelName, posted_at: Timestamp, id: Timestamp) -> Vec<u8> {
+    [&compose(Family::MovedByTime, &[channel.as_str()], Some(posted_at.0))[..], &id.0.to_be_bytes()].concat()
 }
 
 /// The total size of all files.

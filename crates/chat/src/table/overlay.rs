@@ -149,6 +149,14 @@ impl<'a> Overlay<'a> {
         Ok(is_present)
     }
 
+    /// Does nothing if `from` is missing.
+    pub(crate) fn copy(&mut self, from: &[u8], to: Vec<u8>) -> Result<()> {
+        if let Some(value) = self.get(from)? {
+            self.put(to, value);
+        }
+        Ok(())
+    }
+
     /// The table without the changes.
     pub fn kv(&self) -> &'a dyn ReadKv {
         self.kv

@@ -119,6 +119,14 @@ impl UserList<'_> {
         Ok(())
     }
 
+    pub(crate) fn copy_to(&self, store: &mut Overlay<'_>, message: MessageKey<'_>) -> Result<()> {
+        for part in 0..PARTS_MAX {
+            let Some(users) = store.get(&self.key(part))? else { break };
+            store.put(UserList { message, ..*self }.key(part), users);
+        }
+        Ok(())
+    }
+
     pub(crate) fn clear(&self, store: &mut Overlay<'_>) -> Result<()> {
         for part in 0..PARTS_MAX {
             if !store.has(&self.key(part))? {

@@ -30,6 +30,7 @@ pub(crate) fn leave_placeholder(
 ) -> Result<()> {
     notes.retain(|note| {
         matches!(note, Note::PostedAt(_) | Note::DeletedAt(_) | Note::Replies { .. } | Note::DeletedReplies { .. })
+            || matches!(note, Note::MovedFrom(_))
     });
     if !notes::is_deleted(&notes) {
         notes.push(Note::DeletedAt(now));

@@ -80,7 +80,11 @@ pub(crate) fn newest_reply(store: &Overlay<'_>, (channel, first): MessageKey<'_>
 ///
 /// Consecutive hidden replies form a run, which a page can skip at once. Each reply names the oldest one of its run,
 /// and one record names the newest. No key is deleted here, because pages would have to scan the tombstones.
-fn hide(store: &mut Overlay<'_>, channel: &ChannelName, (id, previous): (Timestamp, Option<Timestamp>)) -> Result<()> {
+pub(crate) fn hide(
+    store: &mut Overlay<'_>,
+    channel: &ChannelName,
+    (id, previous): (Timestamp, Option<Timestamp>),
+) -> Result<()> {
     let run = previous.map(|previous| store.read(&keys::hidden(channel, previous))).transpose()?.flatten();
     let oldest = run.unwrap_or(id);
     store.put(keys::hidden(channel, id), encode(&oldest));
@@ -100,15 +104,31 @@ pub(crate) fn forget(store: &mut Overlay<'_>, channel: &ChannelName, id: Timesta
     Ok(())
 }
 
-/// The newest message that a channel shows.
+/// The ids of a thread's replies, the oldest first. Of a longer thread, only the newest `limit`.
+pub(crate) fn reply_ids(store: &Overlay<'_>, (channel, first): MessageKey<'_>, limit: usize) -> Result<Vec<Timestamp>> {
+    store.first_pairs(&keys::replies(channel, first, &ALL), limit)?.keys().rev().map(|key| keys::id_of(key)).collect()
+}
+
+/// The newest message that can make a conversation unread. That is neither a hidden reply nor a moved message.
 pub(crate) fn newest_shown(store: &Overlay<'_>, channel: &ChannelName) -> Result<Option<Timestamp>> {
     let mut before = None;
-    // Two runs are adjacent only after the undo of an import.
     while let Some(newest) = blocks::newest(store.kv(), channel, before)? {
-        let Some(oldest) = store.read(&keys::hidden(channel, newest))? else { return Ok(Some(newest)) };
-        before = Some(oldest);
+        before = start_of_quiet_run(store, (channel, newest))?;
+        if before.is_none() {
+            return Ok(Some(newest));
+        }
     }
     Ok(None)
+}
+
+/// The first id of the hidden run, or of the moved thread, to which this message belongs.
+pub(crate) fn start_of_quiet_run(store: &Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<Option<Timestamp>> {
+    let hidden = store.read(&keys::hidden(channel, id))?;
+    if hidden.is_some() || channel.is_direct() {
+        return Ok(hidden);
+    }
+    let own = notes::of(store, channel, id)?;
+    Ok(notes::is_moved(&own).then(|| notes::thread(&own).map_or(id, |(first, _)| first)))
 }
 
 /// Like `newest_shown`, for a read.
@@ -134,8 +154,8 @@ pub(crate) struct HiddenReplies {
 }
 
 impl HiddenReplies {
-    /// Reads the runs that the page can reach if a visible message separates any two of them. The undo of an import can
-    /// remove such messages, so a page must ask `rest_at`.
+    /// Reads the runs that the page can reach if a visible message separates any two of them. A move or the undo of an import
+    /// can remove such messages, so a page must ask `rest_at`.
     pub(crate) fn of(store: &Overlay<'_>, channel: &ChannelName, page: &Page) -> Result<Self> {
         // The page reads one more message for `has_more`, and a run may lie at each end.
         let runs_max = page.limit.min(PAGE_MAX) as usize + 2;

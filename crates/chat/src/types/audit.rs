@@ -118,6 +118,8 @@ pub enum ChannelAct {
     Deleted,
     Restored,
     Erased,
+    /// A thread with the messages of other people has left the channel.
+    ThreadMoved,
 }
 
 impl ChannelAct {
@@ -127,6 +129,7 @@ impl ChannelAct {
             Self::Deleted => "channel_deleted",
             Self::Restored => "channel_restored",
             Self::Erased => "channel_erased",
+            Self::ThreadMoved => "thread_moved",
         }
     }
 }

@@ -87,6 +87,7 @@ codes! {
     HandleReserved: 409, "handle_reserved", "`operator` stands for the command line. Choose another handle.";
     NameTaken: 409, "name_taken", "Another channel has or had this name. Choose another one.";
     ChannelInUse: 409, "channel_in_use", "The channel cannot be made private or deleted yet. `detail` has the next step.";
+    ConfirmationNeeded: 409, "confirmation_needed", "The move shows the messages of other people to new readers. Send it again with `confirm`.";
     EmojiTaken: 409, "emoji_taken", "A standard or a custom emoji has this name.";
     ChangedMeanwhile: 409, "changed_meanwhile", "Another device has changed it. Read it again, and repeat the change.";
     ChallengeEnded: 409, "challenge_ended", "The challenge for a passkey is used, or older than 5 minutes. Get a new one.";
@@ -133,6 +134,7 @@ codes! {
     MessageDeleted: 422, "message_deleted", "The message was deleted.";
     NothingToChange: 422, "nothing_to_change", "The message has the requested state already.";
     ThreadElsewhere: 422, "thread_elsewhere", "The message that a reply answers is in another channel.";
+    CannotMove: 422, "cannot_move", "The thread cannot move to this channel. `detail` has the reason.";
     FileIncomplete: 422, "file_incomplete", "Repeat the upload with its idempotency key.";
     FileTaken: 422, "file_taken", "The file belongs to another message. Upload it again.";
     PartMisplaced: 422, "part_misplaced", "Two tries of one upload ran at once. Repeat it with its key.";

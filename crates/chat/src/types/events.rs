@@ -186,6 +186,13 @@ pub enum Change {
     ChannelDeleted {
         channel: ChannelName,
     },
+    /// A thread has left the channel, or has arrived. Each of the two channels has an event that says nothing of the other.
+    MessagesMoved {
+        channel: ChannelName,
+        /// The id that its first message had, or has, in this channel.
+        thread: Timestamp,
+        has_arrived: bool,
+    },
 }
 
 /// Stored on disk: add new variants at the end.
@@ -269,6 +276,7 @@ impl Change {
             Self::UserChanged { .. } => "user_changed",
             Self::ConversationRead { .. } => "conversation_read",
             Self::MessagesImported { .. } => "messages_imported",
+            Self::MessagesMoved { .. } => "messages_moved",
             Self::ConversationClosed { is_closed: true, .. } => "conversation_closed",
             Self::ConversationClosed { is_closed: false, .. } => "conversation_reopened",
             Self::TeamChanged => "team_changed",
@@ -314,6 +322,7 @@ impl Change {
             | Self::ChannelChanged { channel }
             | Self::ChannelEdited { channel, .. }
             | Self::MessagesImported { channel }
+            | Self::MessagesMoved { channel, .. }
             | Self::ConversationClosed { channel, .. }
             | Self::ConversationRead { channel, .. } => channel,
             Self::Account(_)

@@ -33,6 +33,8 @@ pub enum Feature {
     CreatorsRemove,
     /// A reaction puts its message on a list of the author.
     ReactionLists,
+    /// Changes of a channel leave system messages, and an added member gets an item in the inbox.
+    ChannelTraces,
 }
 
 impl Feature {
@@ -42,6 +44,7 @@ impl Feature {
             Self::LogReports | Self::ExpiredThreads | Self::ExplicitChannels | Self::GuardedPeerPorts => 14,
             Self::AcknowledgementTimeouts | Self::RestartedPolicies | Self::OwnEnds | Self::KeywordsInReplies => 14,
             Self::Suspensions | Self::ReviewsOfMembers | Self::CreatorsRemove | Self::ReactionLists => 14,
+            Self::ChannelTraces => 14,
         }
     }
 

@@ -13,6 +13,7 @@ pub mod ids;
 pub mod index;
 pub mod manifest;
 pub mod model;
+pub mod moves;
 pub mod names;
 pub(crate) mod nesting;
 pub mod notes;

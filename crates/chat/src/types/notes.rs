@@ -57,6 +57,8 @@ pub enum Note {
         count: u32,
         last_living_at: Option<Timestamp>,
     },
+    /// The id that the message had before its last move. It names no channel, because a reader may not know that one.
+    MovedFrom(Timestamp),
 }
 
 /// The copy of a forwarded message. It does not follow the edits or the deletion of its source.
@@ -133,6 +135,7 @@ impl Note {
             Self::Alert(_) => 13,
             Self::Poll(_) => 14,
             Self::DeletedReplies { .. } => 15,
+            Self::MovedFrom(_) => 16,
         }
     }
 }

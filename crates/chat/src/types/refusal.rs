@@ -5,6 +5,7 @@ use crate::types::calls::CallRefusal;
 use crate::types::codes::Code;
 use crate::types::ids::{BookmarkId, FileId, PictureId, ScheduledId, TokenId};
 use crate::types::model::STARS_MAX;
+use crate::types::moves::MoveRefusal;
 use crate::types::names::{ChannelName, Emoji, Label, UserName};
 use crate::types::nesting::wrapped;
 use crate::types::on_call::OnCallRefusal;
@@ -184,6 +185,11 @@ pub enum Refusal {
     NameOfDeletedChannel(ChannelName),
     #[error("{0}")]
     ChannelInUse(ChannelUse),
+    /// A gateway repeats most requests with the new id, so clients rarely see this refusal.
+    #[error("message {id} has moved to another channel, and now has the id {to}")]
+    MessageMoved { id: Timestamp, to: Timestamp },
+    #[error("{0}")]
+    Move(MoveRefusal),
 }
 
 /// The reason for which a channel cannot be made private or deleted. Sent between processes: add new variants at the end.
@@ -243,6 +249,12 @@ impl From<PeopleRefusal> for Refusal {
     }
 }
 
+impl From<MoveRefusal> for Refusal {
+    fn from(refusal: MoveRefusal) -> Self {
+        Self::Move(refusal)
+    }
+}
+
 impl From<CallRefusal> for Refusal {
     fn from(refusal: CallRefusal) -> Self {
         Self::Call(refusal)
@@ -266,7 +278,8 @@ impl Refusal {
         match self {
             Self::ChannelNotFound(_) | Self::NotCreated(_) => Code::ChannelNotFound,
             Self::OtherName { .. } | Self::PrivateTitle { .. } => Code::ChannelNotFound,
-            Self::MessageNotFound(_) => Code::MessageNotFound,
+            Self::MessageNotFound(_) | Self::MessageMoved { .. } => Code::MessageNotFound,
+            Self::Move(refusal) => refusal.code(),
             Self::TooManyStars(_) => Code::TooManyStars,
             Self::ChannelNotEmpty(_) => Code::ChannelNotEmpty,
             Self::Unauthenticated => Code::Unauthenticated,

@@ -10,9 +10,9 @@ use crate::upkeep::findings::record::OldProblems;
 use crate::upkeep::risks::RiskFacts;
 use crate::upkeep::rotation::Rotation;
 use lockstep_chat::{
-    Account, By, ChangePeople, Listing, PersonChange, ReadAccessDigest, ReadDeletedChannels, ReadLacksAccounts,
-    ReadListings, ReadMemberWebhooks, ReadNamesakes, ReadPauses, ReadProviderUsers, ReadSuspensions, ReadUnreadThreads,
-    ReadWithheld, SuspendedAccount, SuspensionReason, Suspensions, Timestamp, UnblockUser, UserName,
+    Account, By, ChangePeople, Listing, PersonChange, ReadAccessDigest, ReadAdditions, ReadDeletedChannels,
+    ReadLacksAccounts, ReadListings, ReadMemberWebhooks, ReadNamesakes, ReadPauses, ReadProviderUsers, ReadSuspensions,
+    ReadUnreadThreads, ReadWithheld, SuspendedAccount, SuspensionReason, Suspensions, Timestamp, UnblockUser, UserName,
 };
 use lockstep_protocol::operation::OperationError;
 use std::collections::BTreeSet;
@@ -33,6 +33,8 @@ impl EmptyBefore for By<ReadDeletedChannels> {}
 impl EmptyBefore for By<ReadMemberWebhooks> {}
 /// In version 13, only the inbox has unread replies.
 impl EmptyBefore for By<ReadUnreadThreads> {}
+/// In version 13, the changes of a channel leave no trace.
+impl EmptyBefore for By<ReadAdditions> {}
 
 fn listed(account: Account, reason: SuspensionReason) -> SuspendedAccount {
     SuspendedAccount { account, is_app: false, reasons: vec![reason], until: None, is_inactive: false, waiting: None }

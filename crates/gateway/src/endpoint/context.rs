@@ -81,7 +81,7 @@ impl<'a> Context<'a> {
         self.read_raw(read).await
     }
 
-    /// Like `read`, for a faster read that the cluster may not know yet.
+    /// Like `read`, for a read that the cluster may not know yet.
     pub async fn read_if_known<R: TypedRead>(&self, read: R) -> Result<Option<R::Answer>, ApiError> {
         Ok(self.api.service.read_if_known(self.caller.attach_if_authenticated(read)?).await?)
     }

@@ -66,6 +66,12 @@ pub struct EventJson<'a> {
     /// The revision of `read`. Of two positions in one conversation, the one with the higher revision is the newer.
     #[serde(skip_serializing_if = "Option::is_none")]
     read_revision: Option<Id>,
+    /// The thread that has left the channel: the id that its first message had there.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    moved_out: Option<Id>,
+    /// The thread that has arrived in the channel: the new id of its first message.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    moved_in: Option<Id>,
     /// The user whose display name or attribute changed.
     #[serde(skip_serializing_if = "Option::is_none")]
     account: Option<NameJson<'a>>,
@@ -159,6 +165,10 @@ impl Encoded {
         };
         let profile = feed_event.subject.profile();
         let (id, change) = (feed_event.id.to_string(), &feed_event.event.change);
+        let moved = |is_in: bool| match change {
+            Change::MessagesMoved { thread, has_arrived, .. } if *has_arrived == is_in => Some(Id(*thread)),
+            _ => None,
+        };
         let event = EventJson {
             id: &id,
             r#type: change.name(),
@@ -182,6 +192,8 @@ impl Encoded {
                 _ => None,
             },
             read_revision: matches!(change, Change::ConversationRead { .. }).then_some(Id(feed_event.event.at)),
+            moved_out: moved(false),
+            moved_in: moved(true),
             account: profile.as_ref().map(|Profile { account, attributes }| NameJson {
                 handle: account.user.as_str(),
                 display_name: account.display_name.as_ref().map(Label::as_str),

@@ -85,6 +85,9 @@ pub struct MessageJson<'a> {
     /// The name of the assistant that has written the message for its author.
     #[serde(skip_serializing_if = "Option::is_none")]
     via: Option<&'a str>,
+    /// The id that the message had before it moved to this channel.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    moved_from: Option<Id>,
     /// For a message that is or was streamed.
     #[serde(skip_serializing_if = "Option::is_none")]
     stream: Option<StreamJson<'a>>,
@@ -248,6 +251,7 @@ impl<'a> MessageJson<'a> {
             alert: None,
             poll: None,
             via: None,
+            moved_from: None,
             stream: None,
         };
         for note in notes {
@@ -272,6 +276,7 @@ impl<'a> MessageJson<'a> {
                 Note::Alert(alert) => json.alert = Some(Box::new(AlertJson::from(&**alert))),
                 Note::Poll(poll) => json.poll = Some(PollJson::from(&**poll)),
                 Note::Via(name) => json.via = Some(name.as_str()),
+                Note::MovedFrom(former) => json.moved_from = Some(Id(*former)),
                 Note::Growing(growing) => json.stream = Some(StreamJson::from(&**growing)),
                 Note::Streamed(end, _) => json.stream = Some(end.into()),
                 Note::HasReactions | Note::HasExtras | Note::HasForward | Note::NoPreview => {} // They are for the store.

@@ -99,7 +99,7 @@ impl<'a> More<'a> {
                 }
                 Note::PostedAt(_) | Note::Extras(_) | Note::Preview(_) | Note::Call(_) | Note::Streamed(..) => {}
                 Note::HasReactions | Note::HasExtras | Note::HasForward | Note::NoPreview => {}
-                Note::DeletedReplies { .. } => {}
+                Note::DeletedReplies { .. } | Note::MovedFrom(_) => {}
             }
         }
         more

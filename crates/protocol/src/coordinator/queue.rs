@@ -3,15 +3,16 @@
 //! - The store validates new operations together, while other entries are out for votes. So forming a batch needs no
 //!   request to the store. A verdict stays true until then, with the exceptions of R-2, such as a message's limit on
 //!   stars.
-//! - A ticket is the lock owner for all operations on one channel in one batch. It takes only IX on the store and then
-//!   X on its channel, so tickets cannot deadlock.
+//! - A ticket is the lock owner for all operations on one channel in one batch. It takes IX on the store and then
+//!   X on its channel. The move of a thread has a ticket for two channels, which it locks in canonical order. So tickets
+//!   cannot deadlock.
 //! - New operations join a waiting ticket. Once that ticket is in a batch, they share the next ticket, which queues
 //!   behind it.
 //!
 //! Not here: sending (`sending.rs`), and the lock table (`lock.rs`).
 
 use crate::ids::{Millis, RequestId};
-use crate::lock::{LockOwner, Resource};
+use crate::lock::{LockOwner, Mode, Resource};
 use crate::machine::{Effects, Limits, Note};
 use crate::operation::{IdempotencyKey, Operation, ScopedKey};
 use crate::storage::Verdict;
@@ -42,9 +43,12 @@ impl Pending {
     }
 }
 
+/// The channel from the verdict, and the operation's second one if it has two.
+type Channels = (ChannelName, Option<ChannelName>);
+
 #[derive(Clone, Debug)]
 struct Ticket {
-    channel: ChannelName,
+    channels: Channels,
     granted: bool,
     /// When the wait for its locks fails.
     until: Millis,
@@ -96,7 +100,7 @@ pub(super) struct Queue {
     round: u64,
     tickets: BTreeMap<u64, Ticket>,
     /// The ticket of a channel that new operations may join.
-    open: BTreeMap<ChannelName, u64>,
+    open: BTreeMap<Channels, u64>,
     /// The waiting operations by the hashes of their keys, which are cheaper to compare. Hashes may collide.
     keys: BTreeSet<(u64, Arrival)>,
     /// Whether validation and locks may be requested. True from the start of service until the next view.
@@ -179,10 +183,12 @@ impl Queue {
             let verdict = refusal.map_or(verdict, |refusal| Verdict::Failed(refusal.into()));
             match verdict {
                 Verdict::Valid(channel, mentions) => {
+                    let mut second = None;
                     if let Some(pending) = self.waiting.get_mut(&arrival) {
                         pending.mentions = mentions;
+                        second = pending.operation.action.second_lock().cloned();
                     }
-                    self.join(arrival, channel, until, out);
+                    self.join(arrival, (channel, second), until, out);
                 }
                 Verdict::Known(..) | Verdict::Failed(_) => {
                     refused.extend(self.take(arrival).map(|pending| (pending, verdict)));
@@ -193,18 +199,19 @@ impl Queue {
     }
 
     /// Adds the operation to its channel's ticket. A new ticket requests its locks.
-    fn join(&mut self, arrival: Arrival, channel: ChannelName, until: Millis, out: &mut Effects) {
+    fn join(&mut self, arrival: Arrival, channels: Channels, until: Millis, out: &mut Effects) {
         assert!(self.is_serving, "clients get locks only while the primary serves (R-16)");
         assert!(self.waiting.contains_key(&arrival), "only a waiting operation requests locks (R-1)");
-        if let Some(ticket) = self.open.get(&channel).and_then(|number| self.tickets.get_mut(number)) {
+        if let Some(ticket) = self.open.get(&channels).and_then(|number| self.tickets.get_mut(number)) {
             assert!(ticket.arrivals.last() < Some(&arrival), "a ticket has each operation once, in order (R-1)");
             return ticket.arrivals.push(arrival);
         }
         let number = self.new_ticket();
-        let locks = Resource::locks_to_write(channel.clone());
+        let mut locks = Resource::locks_to_write(channels.0.clone());
+        locks.extend(channels.1.clone().map(|second| (Resource::Channel(second), Mode::Exclusive)));
         out.tell(Note::Acquire { owner: LockOwner::Ticket(number), locks });
-        self.open.insert(channel.clone(), number);
-        self.tickets.insert(number, Ticket { channel, granted: false, until, arrivals: vec![arrival] });
+        self.open.insert(channels.clone(), number);
+        self.tickets.insert(number, Ticket { channels, granted: false, until, arrivals: vec![arrival] });
     }
 
     fn take(&mut self, arrival: Arrival) -> Option<Pending> {
@@ -227,7 +234,7 @@ impl Queue {
     pub fn pick(&mut self, limits: &Limits, until: Millis, out: &mut Effects) -> Clients {
         let granted = self.tickets.iter().filter(|(_, ticket)| ticket.granted);
         let granted = granted.flat_map(|(number, ticket)| {
-            ticket.arrivals.iter().map(|arrival| (*arrival, (*number, ticket.channel.clone())))
+            ticket.arrivals.iter().map(|arrival| (*arrival, (*number, ticket.channels.0.clone())))
         });
         let mut granted: Vec<(Arrival, (u64, ChannelName))> = granted.collect();
         granted.sort_unstable_by_key(|(arrival, _)| *arrival);
@@ -253,11 +260,11 @@ impl Queue {
 
     /// Closes a ticket of a batch. Its remaining operations queue again under a new ticket.
     fn close(&mut self, number: u64, until: Millis, out: &mut Effects) {
-        let Some(Ticket { channel, mut arrivals, granted, .. }) = self.tickets.remove(&number) else { return };
+        let Some(Ticket { channels, mut arrivals, granted, .. }) = self.tickets.remove(&number) else { return };
         assert!(granted, "an operation enters a batch only under its locks (R-1)");
-        self.open.remove(&channel);
+        self.open.remove(&channels);
         arrivals.retain(|arrival| self.waiting.contains_key(arrival));
-        arrivals.into_iter().for_each(|arrival| self.join(arrival, channel.clone(), until, out));
+        arrivals.into_iter().for_each(|arrival| self.join(arrival, channels.clone(), until, out));
     }
 
     /// Suspends validation and lock requests until [`Self::serve`]. A lock granted meanwhile could block an inherited
@@ -292,7 +299,7 @@ impl Queue {
         let late: Vec<_> = self.tickets.extract_if(.., |_, ticket| !ticket.granted && ticket.until <= now).collect();
         let mut failed = Vec::new();
         for (number, ticket) in late {
-            self.open.remove(&ticket.channel);
+            self.open.remove(&ticket.channels);
             out.tell(Note::Release { owner: LockOwner::Ticket(number) });
             failed.extend(ticket.arrivals.into_iter().filter_map(|arrival| self.take(arrival)));
         }

@@ -12,7 +12,7 @@ pub(super) struct Channel {
     /// They stay while the channel is removed or deleted.
     pub(super) members: BTreeSet<UserName>,
     /// It also counts the messages of an erased channel of this name.
-    was_used: bool,
+    pub(super) was_used: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -149,7 +149,7 @@ impl Team {
         if post.create_channel && !self.is_private(name) && !is_gone && !self.is_guest(by) {
             self.create(by, name);
         }
-        self.messages.insert(at, name.clone());
+        self.messages.insert(at, (name.clone(), by.clone()));
         self.channels.get_mut(name)?.was_used = true;
         need(self.sees(by, name))
     }

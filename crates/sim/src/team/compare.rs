@@ -83,7 +83,7 @@ impl Team {
             let is_seen = store.read_as(user, Proof::Operator, ReadChannel { channel: channel.clone() }).is_some();
             agree(format_args!("whether {user} sees {channel}"), is_seen, sees)?;
 
-            if let Some((&id, _)) = self.messages.iter().rfind(|(_, used)| *used == channel) {
+            if let Some((&id, _)) = self.messages.iter().rfind(|(_, (used, _))| used == channel) {
                 let is_seen = store.read_as(user, Proof::Operator, ReadMessage { id }).is_some();
                 agree(format_args!("whether {user} sees the message {id} in {channel}"), is_seen, sees)?;
             }

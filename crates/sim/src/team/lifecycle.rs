@@ -1,8 +1,8 @@
-//! The model of making a channel private, and of deleting, restoring and erasing one.
+//! The model of making a channel private, of deleting, restoring and erasing one, and of moving a thread.
 
 use super::channels::State;
 use super::{Team, need};
-use lockstep_chat::{ChannelName, UserName};
+use lockstep_chat::{ChannelName, MOVED_REPLIES_MAX, MoveThread, Task, Timestamp, UserName};
 
 impl Team {
     fn is_default(&self, name: &ChannelName) -> bool {
@@ -40,12 +40,39 @@ impl Team {
         Some(())
     }
 
+    /// The messages of this model have no replies.
+    pub(super) fn move_thread(&mut self, by: &UserName, at: Timestamp, thread: &MoveThread) -> Option<()> {
+        let (source, author) = self.messages.remove(&thread.id)?;
+        let target = &thread.channel;
+        need(self.sees(by, &source) && self.sees(by, target) && source != *target)?;
+        need(!source.is_direct() && !target.is_direct())?;
+        if author != *by {
+            let is_new_guest =
+                |user| self.is_guest(user) && self.is_member(user, target) && !self.is_member(user, &source);
+            let is_exposed = self.is_private(&source) || self.people.keys().any(is_new_guest);
+            need(!self.is_guest(by) && self.manages(by, &source))?;
+            need(!is_exposed || (thread.is_confirmed && (self.is_admin(by) || !self.is_closed)))?;
+        }
+
+        let new_id = Timestamp(at.0 - MOVED_REPLIES_MAX as u64);
+        for timer in &mut self.timers {
+            if let Task::Remind(_, id) = &mut timer.task
+                && *id == thread.id
+            {
+                *id = new_id;
+            }
+        }
+        self.messages.insert(new_id, (target.clone(), author));
+        self.channels.get_mut(target)?.was_used = true;
+        Some(())
+    }
+
     /// No simulated channel is large enough for a second step.
     pub(super) fn erase(&mut self, name: &ChannelName) -> Option<()> {
         let channel = self.channels.get_mut(name).filter(|channel| channel.state == State::Deleted)?;
         channel.state = State::Erased;
         channel.members.clear();
-        self.messages.retain(|_, used| used != name);
+        self.messages.retain(|_, (used, _)| used != name);
         Some(())
     }
 }

@@ -70,7 +70,7 @@ impl Team {
         let task = Task::Remind(by.clone(), set.id);
         let cancels = set.due_at.is_none() && self.due_at(&task).is_some();
         self.set_timer(task, set.due_at);
-        need(cancels || self.sees(by, self.messages.get(&set.id)?))
+        need(cancels || self.sees(by, &self.messages.get(&set.id)?.0))
     }
 
     pub(super) fn schedule(&mut self, by: &UserName, at: Timestamp, new: &ScheduleMessage) -> Option<()> {

@@ -249,7 +249,7 @@ impl<'k> Writer<'k> {
         notes: &[Note],
     ) -> Result<(), ExportError> {
         self.progress.go_on()?;
-        // An imported message keeps the `ts` of its source.
+        // An imported or moved message keeps the `ts` of its source.
         let ts = channel.source_ids.of_next(self.kv, message.id, notes)?.unwrap_or(message.id);
         self.read_references(channel, referred([(message, notes)]))?;
         let Some(mut json) = self.shown(message, notes) else { return Ok(()) };
@@ -290,7 +290,7 @@ impl<'k> Writer<'k> {
                 Note::Extras(extras) => json[OURS]["extras"] = json!(extras),
                 Note::Poll(poll) => json[OURS]["poll"] = json!(PollJson::from(&**poll)),
                 Note::Files(files) => self.contents(files, &json["files"])?,
-                Note::PostedAt(_) | Note::EditedAt(_) | Note::HasExtras | Note::HasReactions => {}
+                Note::PostedAt(_) | Note::EditedAt(_) | Note::HasExtras | Note::HasReactions | Note::MovedFrom(_) => {}
                 Note::HasForward | Note::Forward(_) | Note::Preview(_) | Note::NoPreview => {} // They are attachments.
                 Note::Call(_) | Note::Alert(_) => {} // Its text says that there was one.
                 Note::Via(_) | Note::Growing(_) | Note::Streamed(..) | Note::DeletedReplies { .. } => {}

@@ -56,6 +56,7 @@ impl Renderer<'_> {
                 | Note::HasForward
                 | Note::NoPreview
                 | Note::Via(_)
+                | Note::MovedFrom(_)
                 | Note::Growing(_)
                 | Note::Streamed(..)
                 | Note::Alert(_)

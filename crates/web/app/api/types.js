@@ -49,6 +49,20 @@
 
 /**
  * @typedef {{
+ *   at: Instant,
+ *   channel: string,
+ *   user: string,
+ * }} Addition
+ */
+
+/**
+ * @typedef {{
+ *   additions: Array<Addition>,
+ * }} AdditionList
+ */
+
+/**
+ * @typedef {{
  *   acknowledged?: AlertDeed | null,
  *   channel: string,
  *   count: number,
@@ -1028,6 +1042,8 @@
  *   id: string,
  *   member?: string | null,
  *   message?: Message | null,
+ *   moved_in?: Id | null,
+ *   moved_out?: Id | null,
  *   reaction?: string | null,
  *   read?: Id | null,
  *   read_revision?: Id | null,
@@ -1462,6 +1478,7 @@
  *   last_living_reply_at?: Instant | null,
  *   last_reply_at?: Instant | null,
  *   living_reply_count?: number | null,
+ *   moved_from?: Id | null,
  *   poll?: Poll | null,
  *   posted_at: Instant,
  *   preview?: Preview | null,
@@ -1505,6 +1522,19 @@
  *   silent_ms?: number | null,
  *   url?: string | null,
  * }} MissingGateway
+ */
+
+/**
+ * @typedef {{
+ *   channel: string,
+ *   confirm?: boolean,
+ * }} MoveTarget
+ */
+
+/**
+ * @typedef {{
+ *   id: Id,
+ * }} MovedThread
  */
 
 /**
@@ -2742,6 +2772,25 @@
  *   phase: string,
  *   session: string,
  * }} Sync
+ */
+
+/**
+ * @typedef {{
+ *   at: Instant,
+ *   id: Id,
+ *   members: Array<string>,
+ *   others: number,
+ *   type: string,
+ *   user?: string | null,
+ * }} SystemMessage
+ */
+
+/**
+ * @typedef {{
+ *   has_more: boolean,
+ *   next?: string | null,
+ *   system_messages: Array<SystemMessage>,
+ * }} SystemMessageList
  */
 
 /**

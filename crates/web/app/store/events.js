@@ -43,7 +43,8 @@ import { hasUnread, hearOfMention, hearOfNewest, hearOfRead, markRead } from "./
 /** An import adds thousands of messages a second. */
 const IMPORT_PAUSE_MS = 2_000;
 /** In a larger channel, too many pages would ask for the new number of members. */
-const RECOUNTED_MAX = 200;
+export const RECOUNTED_MAX = 200;
+const INBOX_CHANGES = ["inbox_changed", "inbox_item", "channel_removed", "messages_moved"];
 
 /** @type {Set<(event: Heard) => void>} */
 const listeners = new Set();
@@ -131,6 +132,9 @@ function hearChannel(event, channel) {
     channels.delete(key);
     setJoined(key, false);
     dropTimelines(key);
+  } else if (type === "messages_moved") {
+    if (event.moved_out) hearOfChange(event.moved_out);
+    resetTimelines(key);
   } else if (type === "messages_imported" && !importing.has(key)) {
     importing.add(key);
     setTimeout(() => importing.delete(key) && resetTimelines(key), IMPORT_PAUSE_MS);
@@ -140,7 +144,7 @@ function hearChannel(event, channel) {
 /** @param {Event} event */
 function changesInbox(event) {
   const { type, message, member } = event;
-  if (!message) return ["inbox_changed", "inbox_item", "channel_removed"].includes(type) || member === me();
+  if (!message) return INBOX_CHANGES.includes(type) || member === me();
   if (type === "message_posted") return mayBeForMe(message, event);
   const isListed = summary.peek()?.items.some(({ id }) => id === message.id);
   return type === "message_edited" ? isListed || mayBeForMe(message, event) : type === "message_deleted" && isListed;

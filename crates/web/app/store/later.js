@@ -54,7 +54,7 @@ export const loadScheduled = coalesced(async () => {
   known.set("scheduled", true);
 });
 
-keepLoaded(["later_changed", "inbox_changed"], loadLater);
+keepLoaded(["later_changed", "inbox_changed", "messages_moved"], loadLater);
 keepLoaded(["later_changed"], loadScheduled);
 
 /** @param {string} id */

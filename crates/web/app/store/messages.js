@@ -31,6 +31,8 @@ export const lastIds = new Map();
 const replied = new Set();
 /** The last piece of each growing message, until the next frame. @type {Map<string, Plain>} */
 const grown = new Map();
+/** The new id of each message that has turned out to have moved. @type {Table<string>} */
+const moves = new Table();
 /** Changes when a message loses its row, or gets it back. */
 export const removals = signal(0);
 let tick = 0;
@@ -43,6 +45,12 @@ export function message(id) {
 
 /** Like `message`, but it asks the server for nothing. @param {string} id */
 export const heldMessage = (id) => shown.get(id);
+
+/** The message under its new id, once a read of this id has shown that it has moved. @param {string | null} id */
+export function movedTo(id) {
+  const newId = id && moves.get(id);
+  return newId ? message(newId) : null;
+}
 
 /** As the server has told it. It asks for nothing, and the caller does not depend on it. @param {string} id */
 export const peekMessage = (id) => fromServer.get(id);
@@ -123,7 +131,11 @@ export function reread(id) {
     const answer = await get(`/v1/messages/${encodeURIComponent(id)}`).catch(() => null);
     const isOutdated = (changedAt.get(id) ?? 0) > since;
     if (answer) put(answer.message);
-    else if (!fromServer.has(id)) shown.set(id, null);
+    if (answer && answer.message.id !== id) {
+      moves.set(id, answer.message.id);
+      fromServer.delete(id);
+    }
+    if (!fromServer.has(id)) shown.set(id, null);
     if (isOutdated) run();
   });
   rereading.set(id, run);

@@ -58,6 +58,7 @@ const CLOCKS_APART_MS = 60_000;
 /** The server's sentences name a private conversation by its key. @type {Record<string, string>} */
 const REASONS = {
   channel_archived: t("The channel is archived."),
+  thread_elsewhere: t("The thread has moved to another channel."),
   channel_not_found: t("You are no longer in this conversation, or it was deleted."),
 };
 

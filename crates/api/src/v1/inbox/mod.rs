@@ -1,5 +1,6 @@
 //! The inbox: reads what is new for the caller, and the caller's lists of saved and done messages.
 
+mod additions;
 mod choices;
 mod marks;
 mod summary;
@@ -38,6 +39,8 @@ pub(super) fn routes() -> Vec<Route> {
         Route::of::<marks::AddSaved>(),
         Route::of::<marks::RemoveSaved>(),
         Route::of::<choices::Choose>(),
+        Route::of::<additions::ListAdditions>(),
+        Route::of::<additions::Dismiss>(),
     ]
 }
 

@@ -120,6 +120,7 @@ export function wordsFor(
     channel_deleted: t("Deleted {channel}", { channel }),
     channel_restored: t("Restored {channel}", { channel }),
     channel_erased: t("Erased the deleted channel {channel}", { channel }),
+    thread_moved: t("Moved a thread of other people out of {channel}", { channel }),
     retention_set: retentionSet(channel, days),
     backup_started: t("Started a backup"),
     backup_restored: t("Restored a backup"),

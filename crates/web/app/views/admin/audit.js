@@ -53,7 +53,7 @@ const KINDS = [
   ],
   [
     t("Deletions"),
-    "message_deleted,file_removed,channel_deleted,channel_restored,channel_erased,retention_set,erase_started,user_erase_started",
+    "message_deleted,thread_moved,file_removed,channel_deleted,channel_restored,channel_erased,retention_set,erase_started,user_erase_started",
   ],
   [
     t("Settings and machines"),

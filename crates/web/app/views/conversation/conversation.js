@@ -10,10 +10,11 @@ import { canEdit } from "../../store/actions.js";
 import { callHere, isStageOpen } from "../../store/calls.js";
 import { isDirect, labelOf } from "../../store/channels.js";
 import { connection } from "../../store/connection.js";
+import { draft, setDraft } from "../../store/drafts.js";
 import { onEvent } from "../../store/events.js";
 import { summary } from "../../store/inbox.js";
 import { isJoinedKnown } from "../../store/joined.js";
-import { heldMessage, isInChannel, message as messageOf } from "../../store/messages.js";
+import { heldMessage, isInChannel, message as messageOf, movedTo } from "../../store/messages.js";
 import { pendingIn } from "../../store/outbox.js";
 import { channelPath, replace } from "../../store/router.js";
 import { prepareTimeline } from "../../store/timelines.js";
@@ -138,6 +139,28 @@ function rightAddress(key, target) {
 }
 
 /**
+ * The new address of a thread or a message that has moved to another channel.
+ * @param {string | null} target @param {string | null} thread
+ */
+function movedAddress(target, thread) {
+  const first = movedTo(thread);
+  const message = movedTo(target);
+  if (first) return channelPath(first.channel, first.id, first.id);
+  return message ? channelPath(message.channel, message.id) : null;
+}
+
+/** The files of a draft were uploaded to the former channel, so they stay there. @param {string} channel @param {string | null} thread */
+function carryDraft(channel, thread) {
+  const first = movedTo(thread);
+  const { text } = draft({ channel, thread });
+  if (!first || !text) return;
+
+  const place = { channel: first.channel, thread: first.id };
+  setDraft(place, { text: [draft(place).text, text].filter(Boolean).join("\n") });
+  setDraft({ channel, thread }, { text: "" });
+}
+
+/**
  * A switch keeps the pane with its elements. Each `Scope` takes care that no state passes to the next conversation.
  * @param {{ reader: Reader, readers: Reader[], isReady: boolean }} props `isReady`: whether the list can open
  */
@@ -157,10 +180,12 @@ function Pane({ reader, readers, isReady }) {
 export function Conversation({ route: { parts: [key, wanted], query } }) {
   const [thread, reply] = ["thread", "reply"].map((name) => query.get(name)?.match(ID)?.[0] ?? null);
   const target = wanted ?? null;
-  const isLost = target !== null && (!ID.test(target) || messageOf(target) === null);
-  const address = isLost ? null : rightAddress(key, target);
+  const moved = movedAddress(target, thread);
+  const isLost = !moved && target !== null && (!ID.test(target) || messageOf(target) === null);
+  const address = moved ?? (isLost ? null : rightAddress(key, target));
   const { reader, readers } = useReaders(key, target, !reply);
   const isMissing = useIsMissing(reader);
+  useEffect(() => void (moved && carryDraft(key, thread)), [moved]);
   useEffect(() => void (address && replace(address)), [address]);
   // A first visit reads the messages while the read position is still on its way.
   const isEarly = !isJoinedKnown.value && !target && connection.value.state === "live";

@@ -38,6 +38,7 @@ const TRIM_AFTER_MS = 100;
 
 const news = lazy(() => import("./news.js"));
 const keys = lazy(() => import("./keys.js"));
+const systemMessages = lazy(() => import("./system-messages.js"));
 const ephemeralRows = lazy(() => import("./ephemeral.js"));
 
 /** @param {{ message: Ephemeral }} props */
@@ -105,6 +106,10 @@ function rows(reader, messages, ephemerals, entries, first, shown) {
   }
   const alert = alertOf(reader);
   if (alert) alertViews()?.addTimeline(items, alert.id, shown);
+  const { channel, thread } = reader.place;
+  if (!thread && !isDirect(channel) && reader.isPainted.value) {
+    systemMessages()?.addSystemMessages(items, channel, shown);
+  }
   items.push(...entries.map((entry) => ({ id: entry.id, at: entry.at, author: `${entry.user} `, entry })));
   const lastOwn = messages.findLast(({ user }) => user === me())?.id;
   const editing = reader.editing.value;

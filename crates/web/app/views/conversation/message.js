@@ -111,11 +111,13 @@ function labelOf(message) {
   ].filter(Boolean).join(", ");
 }
 
-/** "edited" and the receipt. @param {Message} message @param {boolean} isLast */
-function notesOf({ edited_at: editedAt, copies, storedAt = 0 }, isLast) {
+/** "moved", "edited" and the receipt. @param {Message} message @param {boolean} isLast */
+function notesOf({ edited_at: editedAt, moved_from: movedFrom, thread, copies, storedAt = 0 }, isLast) {
+  const moved = movedFrom && !thread &&
+    h("span", { class: "edited", title: t("It was posted in another channel."), "data-testid": "moved" }, t("moved"));
   const edited = editedAt &&
     h("span", { class: "edited", title: showWhole(editedAt), "data-testid": "edited" }, t("edited"));
-  return (edited || copies) ? [edited, copies ? h(Receipt, { copies, storedAt, isLast }) : null] : null;
+  return (moved || edited || copies) ? [moved, edited, copies ? h(Receipt, { copies, storedAt, isLast }) : null] : null;
 }
 
 /** @param {Message} message @param {Child} editor @param {boolean} isLastOwn @param {boolean} isInThread */

@@ -4,6 +4,7 @@ import { h } from "../../lib/dom.js";
 import { useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { plural, t } from "../../lib/language.js";
+import { additions } from "../../store/additions.js";
 import { inboxItems, isReminder, summary, undoDone } from "../../store/inbox.js";
 import { later } from "../../store/later.js";
 import { message } from "../../store/messages.js";
@@ -16,6 +17,7 @@ import { SilentHint } from "../ui/silent.js";
 import { inOrder, useSteady } from "../ui/steady.js";
 import { useWatch } from "../ui/watch.js";
 import { doneAction, finishCard, finishCards, remindActions, saveAction } from "./actions.js";
+import { Additions } from "./additions.js";
 import { useArrivals, WithWaiting } from "./arrivals.js";
 import { Cards, NoInbox, tabLink } from "./cards.js";
 import { groupsOf, steadied } from "./groups.js";
@@ -143,7 +145,7 @@ function Tabs({ route }) {
       name ? `/inbox?tab=${name}` : "/inbox",
       label,
       name === current.name,
-      has ? inboxItems.value.filter(has).length : 0,
+      (has ? inboxItems.value.filter(has).length : 0) + (name ? 0 : additions.value.length),
     )
   );
   const items = current.has && inboxItems.value.filter(current.has);
@@ -157,6 +159,7 @@ function Tabs({ route }) {
   };
   // Past mentions came with the same version of the cluster as reminders.
   const List = current.name === "mentions" && later.value ? Mentions : New;
+  const isOnlyAdditions = !current.name && !items?.length && additions.value.length > 0;
   const Past = current.name === "reactions" ? Reactions : Done;
   return h(
     Screen,
@@ -169,7 +172,9 @@ function Tabs({ route }) {
         Boolean(items?.length) && h("button", all, icon("ok"), h("span", { class: "roomy" }, t("Mark all as done"))),
       ],
     },
-    !current.name && h(SilentHint),
-    items ? h(WithWaiting, { key: current.name, count: waiting.size }, h(List, { items, waiting })) : h(Past),
+    !current.name && [h(SilentHint), h(Additions)],
+    items
+      ? !isOnlyAdditions && h(WithWaiting, { key: current.name, count: waiting.size }, h(List, { items, waiting }))
+      : h(Past),
   );
 }

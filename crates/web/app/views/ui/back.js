@@ -6,6 +6,7 @@ import { useEffect, useLayoutEffect } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { plural, t } from "../../lib/language.js";
 import { computed, signal } from "../../lib/signal.js";
+import { additions } from "../../store/additions.js";
 import { goBack } from "../../store/history.js";
 import { countIn, inboxItems, levelOf, summary } from "../../store/inbox.js";
 import { joined } from "../../store/joined.js";
@@ -17,7 +18,9 @@ export const isSidebarOpen = computed(() => isNarrow.value && stepsToHome.value 
 
 /** The number in the inbox, the tab's title and the icon's badge. */
 export const allNew = computed(() =>
-  summary.value ? inboxItems.value.length : [...joined.value].reduce((sum, key) => sum + countIn(key), 0)
+  summary.value
+    ? inboxItems.value.length + additions.value.length
+    : [...joined.value].reduce((sum, key) => sum + countIn(key), 0)
 );
 
 /** @param {number} count */

@@ -1,0 +1,140 @@
+//! Gives a moved thread the inbox records of its former place, so that it is new for exactly those for whom it was new.
+//!
+//! The exception is `@channel`, which was meant for the members of the former channel.
+
+use super::follows::{self, Follow};
+use super::marks::{self, Pending};
+use super::mentions::{self, SEEN, Stored};
+use super::rules::{Reason, Standing};
+use super::{group_mentions, keys, reminders};
+use crate::channels::conversations;
+use crate::groups;
+use crate::table::keys::{mention, mentioned_by, name_of, under};
+use crate::table::kv::Result;
+use crate::table::notes;
+use crate::table::overlay::{Overlay, decode, encode};
+use crate::types::model::MessageKey;
+use crate::types::names::UserName;
+use crate::types::notes::Note;
+use crate::types::time::Timestamp;
+use std::collections::BTreeSet;
+
+/// Runs while the message and its thread's followers are still at `from`.
+pub(crate) fn copy_mentions(
+    store: &mut Overlay<'_>,
+    from: MessageKey<'_>,
+    to: MessageKey<'_>,
+    own: &[Note],
+) -> Result<()> {
+    let is_hidden = notes::thread(own).is_some_and(|(_, is_shown)| !is_shown);
+    let mut named = mentions::named_by(store, from)?.unwrap_or_default();
+    let mut without_position = BTreeSet::new();
+    for group in group_mentions::named_by(store, from.1)? {
+        without_position.extend(groups::all_members(store, &group)?);
+    }
+
+    // The position in the thread moves along, and goes on to cover the mentions in hidden replies.
+    for user in &named {
+        if is_hidden {
+            store.copy(&mention(user, from.0, from.1), mention(user, to.0, to.1))?;
+            without_position.remove(user);
+        } else {
+            if mentions::stored(store, user, from)? == Some(Stored::Current) {
+                store.put(mention(user, to.0, to.1), SEEN.to_vec());
+            }
+            without_position.insert(user.clone());
+        }
+    }
+
+    // The position in the former channel stays behind, so each other mention that is still new becomes a pending one.
+    for user in without_position {
+        let item = Standing::of(store, &user, from.0.clone())?.item(from.1)?;
+        if item.is_some_and(|item| matches!(item.reason, Reason::Mention | Reason::Keyword))
+            && conversations::may_see(store, from.0, &user)?
+        {
+            marks::set_pending(store, &user, to.1, Some(Pending::Edit(notes::posted_at(from.1, own))))?;
+            if !named.contains(&user) {
+                named.push(user);
+            }
+        }
+    }
+
+    if !named.is_empty() {
+        store.put(mentioned_by(to.0, to.1), encode(&named));
+    }
+    Ok(())
+}
+
+/// Moves the marks of all users, and the timers of their reminders.
+pub(crate) fn move_marks(store: &mut Overlay<'_>, from: Timestamp, to: Timestamp) -> Result<()> {
+    let links = keys::links(from);
+    for link in store.pairs(&under(&links, None))?.into_keys() {
+        let key = &link[links.len()..];
+        let Some(value) = store.get(key)? else { continue };
+        marks::set(store, from, key.to_vec(), None)?;
+
+        // The list of reactions has the id as its value, and all others have it at the end of their keys.
+        let Some(list) = key.strip_suffix(&(!from.0).to_be_bytes()) else {
+            marks::set(store, to, key.to_vec(), Some(encode(&to)))?;
+            continue;
+        };
+        let user = name_of(list, 1, UserName::new)?;
+        if key == keys::reminders(&user).key(from) {
+            let due_at = decode(key, &value)?;
+            reminders::timer(&user, from, due_at).cancel(store);
+            reminders::timer(&user, to, due_at).start(store);
+        }
+        marks::set(store, to, [list, &(!to.0).to_be_bytes()].concat(), Some(value))?;
+    }
+    Ok(())
+}
+
+/// A thread whose messages get consecutive ids in another channel.
+pub(crate) struct MovingThread<'a> {
+    pub(crate) from: MessageKey<'a>,
+    pub(crate) to: MessageKey<'a>,
+    /// The former id of each reply, and whether the channel shows it. The oldest comes first.
+    pub(crate) replies: Vec<(Timestamp, bool)>,
+}
+
+impl MovingThread<'_> {
+    /// The new position that has passed the same replies. The position 0 stands for none, and stays.
+    fn position(&self, old: Timestamp) -> Timestamp {
+        let passed = self.replies.partition_point(|(id, _)| *id <= old) as u64;
+        if old == Timestamp(0) { old } else { Timestamp(self.to.1.0 + passed) }
+    }
+
+    /// Moves a position in the thread past the next replies that the user has read in the former channel.
+    fn past_shown(&self, store: &Overlay<'_>, user: &UserName, follow: &Follow) -> Result<Timestamp> {
+        let read_in_channel = Standing::of(store, user, self.from.0.clone())?.read;
+        let start = follow.new_after().unwrap_or(follow.read);
+        let rest = self.replies.iter().skip_while(|(id, _)| *id <= start);
+        let read = rest.take_while(|(id, is_shown)| *is_shown && *id <= read_in_channel);
+        Ok(read.last().map_or(follow.read, |(id, _)| *id))
+    }
+
+    pub(crate) fn move_followers(&self, store: &mut Overlay<'_>) -> Result<()> {
+        let (Self { from, to, .. }, participants) = (self, keys::participants(self.from.1));
+        for key in store.pairs(&participants.range(None))?.into_keys() {
+            let user = &participants.user_of(&key)?;
+            let old = follows::of(store, user, from.1)?;
+            let new = Follow {
+                after: old.after.map(|after| self.position(after)),
+                read: self.position(self.past_shown(store, user, &old)?),
+                ended_at: self.position(old.ended_at),
+                active_at: old.active_at,
+            };
+
+            store.delete(key);
+            store.delete(keys::follows(user).key(from.1));
+            follows::change(store, (user, to.1), |follow| *follow = new)?;
+            if store.delete_if_present(keys::watched(user, from.0).key(old.active_at))? {
+                store.put(keys::watched(user, to.0).key(old.active_at), encode(&to.1));
+            }
+        }
+
+        store.copy(&keys::followers(from.1), keys::followers(to.1))?;
+        store.delete(keys::followers(from.1));
+        Ok(())
+    }
+}

@@ -1,0 +1,172 @@
+//! Moves a message with all its replies to another channel.
+//!
+//! - The messages get new, consecutive ids. So a program that catches up by id misses none of them.
+//! - Each message keeps its author and its time of posting, from which the new channel's retention counts.
+//! - A move notifies nobody, and does not make the new channel unread. A new item of an inbox stays new (`inbox/moves.rs`).
+//! - A former id leads to the new one, for those who may read the new channel (`Reader::require_message`).
+//!
+//! `rules.rs` decides whether a thread may move.
+
+mod rules;
+
+use crate::accounts::audit;
+use crate::inbox::moves::{self as inbox_moves, MovingThread};
+use crate::messages::{self, forwards};
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, whole_request};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
+use crate::request::right::Right;
+use crate::table::failure::Failure;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::table::{blocks, keys, notes};
+use crate::threads::{self, expired};
+use crate::types::audit::{AccountChange, ChannelAct};
+use crate::types::events::Change;
+use crate::types::model::{Message, MessageKey};
+use crate::types::moves::MOVED_REPLIES_MAX;
+use crate::types::names::{ChannelName, UserName};
+use crate::types::notes::Note;
+use crate::types::time::Timestamp;
+use crate::{files, polls, previews, reactions, stars};
+use serde::{Deserialize, Serialize};
+
+/// A message of the thread at its former place, with its stored notes.
+struct Moving {
+    message: Message,
+    notes: Vec<Note>,
+}
+
+impl Moving {
+    fn key(&self) -> MessageKey<'_> {
+        (&self.message.channel, self.message.id)
+    }
+
+    fn posted_at(&self) -> Timestamp {
+        notes::posted_at(self.message.id, &self.notes)
+    }
+}
+
+/// Its result is the new id of the first message.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct MoveThread {
+    pub id: Timestamp,
+    pub channel: ChannelName,
+    /// An admin accepts that the messages of other people get new readers.
+    pub is_confirmed: bool,
+}
+
+impl Operation for MoveThread {
+    type Output = Done;
+
+    const GUESTS: Guests<Self> = Guests::LikeMembers;
+    const ASSISTANTS: Assistants<Self> = Assistants::Refused;
+    const FULL_DISK: FullDisk<Self> = FullDisk::AsText;
+    const CHANNEL: NamedChannel<Self> = NamedChannel::Always(|own| &mut own.channel);
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
+
+    /// The work is in the stored messages. With this weight, a move fills a batch of the default size.
+    fn text_bytes(&self) -> usize {
+        1 << 20
+    }
+
+    /// Replies can arrive after the validation, so a move always reserves the ids of the longest thread.
+    fn id_count(&self) -> u64 {
+        1 + MOVED_REPLIES_MAX as u64
+    }
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"MoveThread", self)
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Write
+    }
+
+    /// The second lock is on the target (`Action::second_lock`).
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
+        Ok(self.check(store, user, store.kv().team_time())?.source)
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        context.require_newest()?;
+        let rules::Allowed { source, thread, has_words_of_others } =
+            self.check(context.store, context.user, Some(context.wall))?;
+        let first = Timestamp(context.at.0 - MOVED_REPLIES_MAX as u64);
+        let places = || thread.iter().zip((first.0..).map(|id| (&self.channel, Timestamp(id))));
+
+        for (one, to) in places() {
+            inbox_moves::copy_mentions(context.store, one.key(), to, &one.notes)?;
+        }
+        let replies = thread.iter().filter_map(|one| Some((one.message.id, notes::thread(&one.notes)?.1))).collect();
+        MovingThread { from: (&source, self.id), to: (&self.channel, first), replies }.move_followers(context.store)?;
+
+        for (one, to) in places() {
+            copy(context.store, one, to, first)?;
+            remove(context.store, one, to.1)?;
+            context.messages.add_moved(&self.channel, to.1, &one.message);
+        }
+
+        if has_words_of_others {
+            audit::add(context, AccountChange::Channel { channel: source.clone(), act: ChannelAct::ThreadMoved })?;
+        }
+        context.emit(Change::MessagesMoved { channel: source, thread: self.id, has_arrived: false });
+        context.emit(Change::MessagesMoved { channel: self.channel.clone(), thread: first, has_arrived: true });
+        Ok(Done { at: first })
+    }
+}
+
+/// Writes the records of a message at its new place, in the thread that begins at `first`.
+fn copy(store: &mut Overlay<'_>, one: &Moving, to: MessageKey<'_>, first: Timestamp) -> Result<()> {
+    let (from, (channel, id)) = (one.key(), to);
+    let mut new_notes = vec![Note::PostedAt(one.posted_at()), Note::MovedFrom(from.1)];
+    for note in &one.notes {
+        match note {
+            Note::PostedAt(_) | Note::MovedFrom(_) => continue,
+            Note::Thread { first: former, is_shown } => {
+                store.copy(&keys::reply(from.0, *former, from.1), keys::reply(channel, first, id))?;
+                if !is_shown {
+                    threads::hide(store, channel, (id, Some(Timestamp(id.0 - 1))))?;
+                }
+                new_notes.push(Note::Thread { first, is_shown: *is_shown });
+                continue;
+            }
+            Note::HasExtras => store.copy(&keys::extras(from.0, from.1), keys::extras(channel, id))?,
+            Note::HasForward => store.copy(&forwards::key(from.1), forwards::key(id))?,
+            Note::Preview(_) => store.copy(&previews::picture_key(from.1), previews::picture_key(id))?,
+            Note::HasReactions => reactions::copy(store, from, to)?,
+            Note::Files(all) => all.iter().try_for_each(|file| files::reattach(store, file.id, to))?,
+            Note::Poll(poll) => polls::copy(store, from, to, poll)?,
+            Note::EditedAt(_) | Note::DeletedAt(_) | Note::Replies { .. } | Note::DeletedReplies { .. } => {}
+            Note::NoPreview | Note::Call(_) | Note::Via(_) | Note::Streamed(..) => {}
+            // The rules refuse the first two, and only answers have the others.
+            Note::Alert(_) | Note::Growing(_) | Note::Reactions(_) | Note::Extras(_) | Note::Forward(_) => {}
+        }
+        new_notes.push(note.clone());
+    }
+    notes::put(store, channel, id, new_notes);
+
+    // A placeholder goes with its last reply, and not by its age.
+    let is_placeholder = expired::is_placeholder(store, from)?;
+    let listed =
+        if is_placeholder { keys::placeholder(channel, id) } else { keys::moved_by_time(channel, one.posted_at(), id) };
+    store.put(listed, Vec::new());
+
+    stars::copy(store, from, to)?;
+    inbox_moves::move_marks(store, from.1, id)
+}
+
+/// Removes a message from its former place. Its files belong to the new message already.
+fn remove(store: &mut Overlay<'_>, one: &Moving, new_id: Timestamp) -> Result<()> {
+    let (channel, id) = one.key();
+    let without_files = one.notes.iter().filter(|note| !matches!(note, Note::Files(_)));
+    notes::put(store, channel, id, without_files.cloned().collect());
+
+    blocks::remove_one(store, id)?;
+    messages::remove_records(store, (channel, id))?;
+    store.put(keys::moved_to(id), encode(&new_id));
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,158 @@
+//! Decides whether a user may move a thread to a channel.
+
+use super::{MoveThread, Moving};
+use crate::channels::conversations;
+use crate::inbox::group_mentions;
+use crate::messages::forwards;
+use crate::request::policy::require_no_guest;
+use crate::request::reach::{self, Reader};
+use crate::request::restrictions;
+use crate::table::failure::{Failure, require};
+use crate::table::kv::Result;
+use crate::table::overlay::Overlay;
+use crate::table::{blocks, keys, notes};
+use crate::threads::{self, expired};
+use crate::types::moves::{Exposure, MOVED_REPLIES_MAX, MoveRefusal};
+use crate::types::names::{ChannelName, UserName};
+use crate::types::notes::Note;
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
+use crate::{accounts, groups, previews, reactions, stars};
+
+/// The size of a thread's texts and records. Other writes wait while they are copied.
+const BYTES_MAX: usize = 4 << 20;
+/// The record of one person, such as a star or a vote, takes as long to copy as this much text.
+const PERSON_BYTES: usize = 256;
+
+pub(super) struct Allowed {
+    pub(super) source: ChannelName,
+    /// The first message, and then its replies.
+    pub(super) thread: Vec<Moving>,
+    pub(super) has_words_of_others: bool,
+}
+
+impl MoveThread {
+    /// Without `now`, the target's retention is left to `apply`.
+    pub(super) fn check(
+        &self,
+        store: &Overlay<'_>,
+        user: &UserName,
+        now: Option<Timestamp>,
+    ) -> Result<Allowed, Failure> {
+        let source = Reader::user(user).require_message(store, self.id)?.channel;
+        let target = &self.channel;
+        conversations::require_unarchived(store, &source)?;
+        conversations::require_writable(store, target, user)?;
+        conversations::check_read_only(store, target, user)?;
+        require(!source.is_direct() && !target.is_direct(), MoveRefusal::Direct.into())?;
+        require(source != *target, MoveRefusal::SameChannel.into())?;
+        require(notes::thread(&notes::of(store, &source, self.id)?).is_none(), MoveRefusal::Reply.into())?;
+
+        let thread = read_thread(store, &source, self.id)?;
+        let has_words_of_others = has_words_of_others(store, &thread, user)?;
+        if has_words_of_others {
+            self.check_right_over_others(store, &source, user)?;
+        }
+
+        if let Some((retention_us, now)) = conversations::details(store, target)?.retention_us.zip(now) {
+            for one in &thread {
+                let would_expire = one.posted_at().0 <= now.0.saturating_sub(retention_us);
+                require(!would_expire || expired::is_placeholder(store, one.key())?, MoveRefusal::WouldExpire.into())?;
+            }
+        }
+        Ok(Allowed { source, thread, has_words_of_others })
+    }
+
+    fn check_right_over_others(
+        &self,
+        store: &Overlay<'_>,
+        source: &ChannelName,
+        user: &UserName,
+    ) -> Result<(), Failure> {
+        require_no_guest(store, user)?;
+        let is_admin = accounts::may_manage(store, user)?;
+        let is_creator = conversations::require_visible(store, source, user)?.created_by == *user;
+        require(is_admin || is_creator, MoveRefusal::OfOthers.into())?;
+
+        let Some(exposure) = exposure(store, source, &self.channel)? else { return Ok(()) };
+        require(is_admin, MoveRefusal::NeedsAdmin(exposure).into())?;
+        require(self.is_confirmed, MoveRefusal::NeedsConfirmation(exposure).into())
+    }
+}
+
+/// The thread belongs to the author of its first message, also after that message was deleted. In a private channel, even
+/// a name tells who its members are, so deleted replies, stars, reactions and votes count, too.
+fn has_words_of_others(store: &Overlay<'_>, thread: &[Moving], user: &UserName) -> Result<bool> {
+    let Some(first) = thread.first() else { return Ok(false) };
+    let is_private = restrictions::is_private(store, &first.message.channel)?;
+    for one in thread {
+        let counts = is_private || one.message.id == first.message.id || !notes::is_deleted(&one.notes);
+        if (counts && one.message.user != *user) || (is_private && names_others(store, one, user)?) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+fn names_others(store: &Overlay<'_>, one: &Moving, user: &UserName) -> Result<bool> {
+    let (channel, id) = one.key();
+    let (mut names, _) = stars::names(store, one.key(), &stars::current(store, channel, id)?)?;
+    names.extend(reactions::all(store, one.key())?.into_iter().flat_map(|reaction| reaction.users));
+    names.extend(notes::call(&one.notes).into_iter().flat_map(|call| call.joined.iter().cloned()));
+    Ok(names.iter().any(|name| name != user) || notes::poll(&one.notes).is_some_and(|poll| poll.voters > 0))
+}
+
+fn exposure(store: &Overlay<'_>, source: &ChannelName, target: &ChannelName) -> Result<Option<Exposure>> {
+    if restrictions::is_private(store, source)? {
+        return Ok(Some(Exposure::LeavesPrivateChannel));
+    }
+
+    for guest in reach::guests(store)? {
+        if conversations::is_member(store, target, &guest)? && !conversations::is_member(store, source, &guest)? {
+            return Ok(Some(Exposure::ReachesGuests));
+        }
+    }
+    Ok(None)
+}
+
+fn read_thread(store: &Overlay<'_>, channel: &ChannelName, first: Timestamp) -> Result<Vec<Moving>, Failure> {
+    let replies = threads::reply_ids(store, (channel, first), MOVED_REPLIES_MAX + 1)?;
+    require(replies.len() <= MOVED_REPLIES_MAX, MoveRefusal::TooLarge.into())?;
+
+    let (mut thread, mut bytes) = (Vec::new(), 0);
+    for id in std::iter::once(first).chain(replies) {
+        // A reply of this same entry has no block yet. The move aborts, and the gateway's next try finds the reply.
+        let block = blocks::find_block(store, id)?.ok_or(Refusal::MessageNotFound(id))?;
+        let one = Moving { message: blocks::read_at(store, &block, id)?, notes: notes::of(store, channel, id)? };
+
+        let is_in_call = notes::call(&one.notes).is_some_and(|call| call.ended_at.is_none());
+        require(notes::alert(&one.notes).is_none(), MoveRefusal::Alert.into())?;
+        require(!is_in_call && notes::growing(&one.notes).is_none(), MoveRefusal::Unfinished.into())?;
+
+        bytes += size_of_message(store, &one)?;
+        require(bytes <= BYTES_MAX, MoveRefusal::TooLarge.into())?;
+        thread.push(one);
+    }
+    Ok(thread)
+}
+
+fn size_of_message(store: &Overlay<'_>, one: &Moving) -> Result<usize> {
+    let (channel, id) = one.key();
+    let mut people = stars::current(store, channel, id)?.count() as usize;
+    people += notes::poll(&one.notes).map_or(0, |poll| poll.voters as usize);
+    for group in group_mentions::named_by(store, id)? {
+        people += groups::find(store, &group)?.map_or(0, |group| group.member_count as usize);
+    }
+
+    let mut bytes = one.message.text.as_str().len() + PERSON_BYTES * people;
+    for note in &one.notes {
+        let record = match note {
+            Note::HasExtras => store.get(&keys::extras(channel, id))?,
+            Note::HasForward => store.get(&forwards::key(id))?,
+            Note::Preview(_) => store.get(&previews::picture_key(id))?,
+            _ => None,
+        };
+        bytes += note.bytes() + record.map_or(0, |record| record.len());
+    }
+    Ok(bytes)
+}

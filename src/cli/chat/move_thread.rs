@@ -1,0 +1,42 @@
+//! `lockstep move`: moves a message with its replies to another channel.
+
+use super::api::Target;
+use crate::cli::common::confirmation::Confirmation;
+use crate::cli::common::{CommandError, terminal};
+use clap::Args;
+use lockstep_chat::Code;
+use lockstep_client::{Error, call};
+use std::process::ExitCode;
+
+#[derive(Debug, Args)]
+pub struct Arguments {
+    /// The id of the thread's first message, such as 1700000000.000123
+    id: String,
+    /// The channel to which the thread moves
+    channel: String,
+    /// The idempotency key of an earlier attempt, to retry it safely
+    #[arg(long)]
+    key: Option<String>,
+    #[command(flatten)]
+    confirmation: Confirmation,
+    #[command(flatten)]
+    target: Target,
+}
+
+pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
+    let Arguments { id, channel, key, confirmation, target } = arguments;
+    let client = target.writer()?;
+    let ask = async |confirm| client.ask(&call::move_thread(&id, &channel, confirm).with_key(key.clone())).await;
+
+    let answer = match ask(confirmation.is_given()).await {
+        Err(Error::Refused(problem)) if problem.code == Code::ConfirmationNeeded.name() => {
+            let effect =
+                format!("Everybody who can read {channel} will see the messages of other people in this thread");
+            confirmation.require(&[effect]).await?;
+            ask(true).await?
+        }
+        answer => answer?,
+    };
+    terminal::print(target.json, &answer, [terminal::field(&answer, "id")]);
+    Ok(ExitCode::SUCCESS)
+}

@@ -1,0 +1,74 @@
+//! A thread moves to another channel, and changes of a channel leave their traces, in real browsers.
+
+use crate::support::element::{button, css, field};
+use crate::support::page::text;
+use crate::support::team::Team;
+use serde_json::json;
+
+/// Ada is in `general` and `design`, and has `general` open. Returns the id of Bob's thread there.
+fn with_thread(team: &mut Team) -> String {
+    team.say("design", "Sketches go here");
+    let id = team.say("general", "Which cover?");
+    team.post("general", &json!({ "text": "The tulip", "thread": id }));
+    team.join("design");
+    team.join("general");
+    id
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn an_admin_moves_a_thread_and_its_old_link_follows() {
+    let mut team = Team::start();
+    let id = with_thread(&mut team);
+    team.act(&id, "Move to another channel");
+    team.ada.fill(field("move", "channel"), "des");
+    team.ada.wait_for(css("[data-testid=move] .pick").showing("design"));
+    team.pictures("move-thread");
+    team.ada.click(button("Move"));
+
+    team.until("no message", r#"return !message("Which cover?")"#);
+    team.wait_until_unread("design", false);
+    team.open(&format!("/c/general/{id}?thread={id}"));
+    team.until("the new place", r#"return location.pathname.startsWith("/c/design/") && one("moved")"#);
+    team.until("the reply", r#"return message("The tulip", one("thread"))"#);
+    team.pictures("moved-thread");
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn an_open_thread_moves_with_its_draft() {
+    let mut team = Team::start();
+    let id = with_thread(&mut team);
+    team.open(&format!("/c/general?thread={id}"));
+    team.ada.fill("[data-testid=thread] [data-testid=composer]", "Half a thought");
+    team.ask("POST", &format!("/v1/messages/{id}/move"), &json!({ "channel": "design" }));
+
+    team.until("the new place", r#"return location.pathname.startsWith("/c/design/")"#);
+    let draft =
+        r#"const box = one("composer", one("thread")); return (box.value ?? box.innerText).includes("Half a thought")"#;
+    team.until("the draft", draft);
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn an_added_person_gets_an_inbox_item_and_reads_the_changes_in_the_channel() {
+    let mut team = Team::start();
+    team.say("general", "hello");
+    team.say("design", "Sketches go here");
+    team.join("general");
+    team.go("/inbox");
+    for handle in ["bob", "ada"] {
+        team.ask("POST", "/v1/channels/design/members", &json!({ "handle": handle }));
+    }
+    assert!(text(&mut team.ada, "addition").contains("bob added you to #design"));
+    team.pictures("added-to-channel");
+
+    team.ada.click("[data-testid=addition] a");
+    team.until("the line", r#"return all("system-message").some((it) => it.innerText.includes("bob added ada"))"#);
+    team.ask("PATCH", "/v1/channels/design", &json!({ "topic": "Covers" }));
+    team.until("the topic", r#"return all("system-message").at(-1).innerText.includes("bob changed the topic")"#);
+    team.pictures("system-messages");
+
+    team.go("/inbox");
+    team.until("an empty inbox", r#"return document.querySelector("main .empty") && !one("addition")"#);
+}
