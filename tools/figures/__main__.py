@@ -4,19 +4,27 @@ A failed part keeps its old section, and the others still run. The exit code is 
 """
 
 import argparse
-import os
-import resource
 import shutil
-import signal
 import sys
-import tempfile
 import time
 import traceback
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
-from . import calls, company, lists, origin, page, peers, slow, store, years
+from . import (
+    calls,
+    cli,
+    company,
+    lists,
+    origin,
+    page,
+    peers,
+    slow,
+    store,
+    tidying,
+    years,
+)
 from .run import ROOT, Failure, Run, say
 
 PAGE = ROOT / "docs/internals/figures.md"
@@ -36,6 +44,7 @@ PARTS = {
     "company": Part("A large company", company.large),
     "store": Part("Stored messages", store.measure),
     "lists": Part("Long lists", lists.measure),
+    "tidying": Part("Tidying up", tidying.measure),
     "years": Part("Ten years on a small machine", years.measure),
     "calls": Part("Calls", calls.measure, has_quick_form=False),
     "rates": Part("Posts and reads", peers.rates),
@@ -45,22 +54,18 @@ PARTS = {
 
 
 def parse(arguments: list[str]) -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="python3 -m tools.figures", description=f"Renews {PAGE.relative_to(ROOT)}.")
+    parser = cli.new_parser("tools.figures", f"Renews {PAGE.relative_to(ROOT)}.")
     parser.add_argument("parts", nargs="*", metavar="PART", help=f"{', '.join(PARTS)} (all)")
-    parser.add_argument("--program", type=Path, default=ROOT / "target/release/lockstep", help="(target/release/lockstep)")
     parser.add_argument("--commit", help="of the program (HEAD, if it lies in this repository's folder target)")
     parser.add_argument("--profile", help="of the program (its folder below target)")
-    parser.add_argument("--dir", type=Path, default="/var/tmp", help="for temporary data, on a disk (%(default)s)")
+    parser.add_argument("--dir", type=Path, default=cli.DATA_FOLDER, help="for temporary data, on a disk (%(default)s)")
     parser.add_argument("--company-dir", type=Path, help="keeps the companies for later runs (a temporary folder)")
     parser.add_argument("--messages", type=int, help="the size of the part years (5,000,000)")
     parser.add_argument("--quick", action="store_true", help=f"a smoke run; writes {QUICK_PAGE.relative_to(ROOT)}")
     options = parser.parse_intermixed_args(arguments)
 
-    options.program = options.program.resolve()
     if unknown := [name for name in options.parts if name not in PARTS]:
         parser.error(f"there is no part {unknown[0]}. The parts are: {', '.join(PARTS)}")
-    if not shutil.which(options.program):
-        parser.error(f"{options.program} is no program. Build it, or name another one with --program")
     if not options.dir.is_dir():
         parser.error(f"{options.dir} is no folder. Name another one with --dir")
 
@@ -70,8 +75,7 @@ def parse(arguments: list[str]) -> argparse.Namespace:
 
 def renew(part: Part, options: argparse.Namespace, path: Path, source: str) -> None:
     page.locate(path.read_text(), part.heading)  # Fails before the measurement, and not after it.
-    with tempfile.TemporaryDirectory(prefix="figures.", dir=options.dir) as name:
-        folder = Path(name).resolve()
+    with cli.temporary_folder(options.dir) as folder:
         folder.chmod(0o755)  # The user postgres must enter it.
         company_folder = (options.company_dir or folder / "company").resolve()
         figures = part.measure(Run(options.program, folder, options.quick, company_folder, options.messages))
@@ -105,26 +109,5 @@ def main(arguments: list[str]) -> int:
     return 1 if failed else 0
 
 
-def prepare_process() -> None:
-    # These variables could change the settings, or lead the load to a real cluster.
-    for name in [name for name in os.environ if name.startswith("LOCKSTEP")]:
-        del os.environ[name]
-
-    _, files_max = resource.getrlimit(resource.RLIMIT_NOFILE)
-    resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))
-
-    # These signals unwind the stack, which stops the servers.
-    signal.signal(signal.SIGINT, signal.default_int_handler)
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
-    if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:
-        signal.signal(signal.SIGHUP, signal.default_int_handler)
-
-
 if __name__ == "__main__":
-    prepare_process()
-    try:
-        sys.exit(main(sys.argv[1:]))
-    except Failure as failure:
-        sys.exit(str(failure))
-    except KeyboardInterrupt:
-        sys.exit(130)
+    cli.execute(lambda: main(sys.argv[1:]))

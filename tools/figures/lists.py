@@ -1,9 +1,6 @@
 """The part `lists`: the server's CPU time for the same page in a usual team, and in one of ten times its size."""
 
-import argparse
 import json
-import sys
-import tempfile
 import time
 from collections.abc import Callable, Sequence
 from contextlib import ExitStack
@@ -13,8 +10,9 @@ from pathlib import Path
 from statistics import median
 from urllib.parse import quote
 
+from . import cli
 from .page import number, table
-from .run import ROOT, Failure, Run, say
+from .run import Failure, Run, say
 from .teams import MIDDLE, SUSPENDED, Client, Json, Team, patch, wait_for_indexes
 
 PORT = 28_100
@@ -200,33 +198,19 @@ def measure(run: Run) -> str:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(prog="python3 -m tools.figures.lists", description="Prints the part lists.")
+    parser = cli.part_parser("lists", QUICK_SCALE, 2)
     parser.add_argument("rows", nargs="*", metavar="ROW", help=f"a prefix of {', '.join(ROWS)} (all)")
-    parser.add_argument("--program", type=Path, default=ROOT / "target/release/lockstep", help="(target/release/lockstep)")
     parser.add_argument("--keep", type=Path, help="keeps the teams for later runs (a temporary folder)")
-    parser.add_argument("--scale", type=float, default=1, help=f"multiplies all sizes, from {QUICK_SCALE} to 2 (1)")
     parser.add_argument("--seconds", type=float, default=ROUND_SECONDS, help="the length of a round (%(default)s)")
     options = parser.parse_intermixed_args()
     if unknown := [row for row in options.rows if not any(name.startswith(row) for name in ROWS)]:
         parser.error(f"no row begins with {unknown[0]}. The rows are: {', '.join(ROWS)}")
-    if not QUICK_SCALE <= options.scale <= 2:
-        parser.error(f"--scale must be from {QUICK_SCALE} to 2")
-    if not options.program.is_file():
-        parser.error(f"{options.program} is no program. Build it, or name another one with --program")
 
     names = [name for name in ROWS if name.startswith(tuple(options.rows) or "")]
-    with tempfile.TemporaryDirectory(prefix="figures.", dir="/var/tmp") as temporary:
-        folder = (options.keep or Path(temporary)).resolve()
-        print(compare(options.program.resolve(), folder, options.scale, names, options.seconds))
+    with cli.temporary_folder() as temporary:
+        folder = (options.keep or temporary).resolve()
+        print(compare(options.program, folder, options.scale, names, options.seconds))
 
 
 if __name__ == "__main__":
-    from .__main__ import prepare_process
-
-    prepare_process()
-    try:
-        main()
-    except Failure as failure:
-        sys.exit(str(failure))
-    except KeyboardInterrupt:
-        sys.exit(130)
+    cli.execute(main)

@@ -20,13 +20,14 @@ SERVICE_POLICY = Path("/usr/sbin/policy-rc.d")
 
 @contextmanager
 def running(
-    command: Sequence[object], stdout: IO[str], env: Mapping[str, str] | None = None
+    command: Sequence[object], stdout: IO[str], env: Mapping[str, str] | None = None, stderr: IO[str] | None = None
 ) -> Iterator[subprocess.Popen[bytes]]:
     """Ends the program as Ctrl-C does, so that it can clean up. Then kills what is left of its group."""
     process = subprocess.Popen(
         [str(word) for word in command],
         stdin=subprocess.DEVNULL,
         stdout=stdout,
+        stderr=stderr,
         cwd=ROOT,
         env={**os.environ, **(env or {})},
         start_new_session=True,

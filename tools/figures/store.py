@@ -21,13 +21,11 @@ def measure(run: Run) -> str:
     backup = run.folder / "backup"
     queries = corpus.generate(export, messages)
 
-    with serving(run) as demo:
+    with serving(run.program, run.folder) as demo:
         say(f"imports {messages:,} messages")
         begun = time.monotonic()
-        report = json.loads(demo.command("import", "slack", export, "--json"))
+        demo.import_slack(export, messages)
         import_s = time.monotonic() - begun
-        if report["new"] != messages:
-            raise Failure(f"the import has stored {report['new']} of {messages} messages")
 
         demo.wait_for_index()
         rows = [

@@ -11,6 +11,7 @@ from contextlib import closing, contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
+from urllib.parse import quote
 
 from .connection import Connection
 from .corpus import FIRST_DAY, endless_texts
@@ -31,9 +32,21 @@ Json = dict[str, Any]
 
 class Client(Connection):
     def ask(self, method: str, path: str, fields: Json | None = None) -> Json:
+        return self.timed(method, path, fields)[1]
+
+    def timed(self, method: str, path: str, fields: Json | None = None) -> tuple[float, Json]:
+        """Returns the time of the request in ms, and the response."""
         body = "" if fields is None else json.dumps(fields)
         rest = f"Content-Type: application/json\r\nContent-Length: {len(body)}\r\n\r\n{body}"
-        return json.loads(self._ask(f"{method} {path}", rest)[1])
+        seconds, response = self._ask(f"{method} {path}", rest)
+        return seconds * 1000, json.loads(response)
+
+    def all_messages(self, path: str) -> list[Json]:
+        """Reads all pages of a list. The path must already have a query."""
+        pages = [self.ask("GET", path)]
+        while pages[-1]["has_more"]:
+            pages.append(self.ask("GET", f"{path}&cursor={quote(pages[-1]['next'])}"))
+        return [message for page in pages for message in page["messages"]]
 
     def write(self, channel: str, text: str, **fields: str) -> str:
         """Posts a message, and returns its id."""
@@ -198,12 +211,8 @@ def _add_own(team: Team) -> None:
     # Otherwise the list of suspensions would name each unused account that has a direct conversation.
     team.command("user", "confirm", "--unused")
 
-    ids: list[str] = []
     with team.connect("reader") as client:
-        page = {"has_more": True}
-        while page["has_more"]:
-            page = client.ask("GET", "/v1/stars?limit=1000" + (f"&cursor={page['next']}" if ids else ""))
-            ids += [message["id"] for message in page["messages"]]
+        ids = [message["id"] for message in client.all_messages("/v1/stars?limit=1000")]
     if len(ids) != team.size("stars"):
         raise Failure(f"the import has stored {len(ids)} of {team.size('stars')} stars")
     team.each("reader", ids, lambda client, key: client.put(f"/v1/messages/{key}/saved"))

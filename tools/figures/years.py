@@ -3,16 +3,15 @@
 import json
 import os
 import resource
-import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import ExitStack, closing, contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
 from . import history
 from .cap import Cap, capped
-from .connection import Connection
+from .connection import Connection, repeating
 from .demo import INDEX_STEP_SECONDS, is_index_current, wait_for
 from .page import duration, number, table
 from .processes import BUILD_SECONDS, output, running
@@ -92,37 +91,12 @@ class Team:
             posts_s.append(connection.post("/v1/channels/today/messages", {"text": "still here"}))
             heaps_mib.extend(machine.cap.heap_mib() for machine in self.machines)
 
-        with self.repeating(0.2, post):
+        with repeating(self.connect, 0.2, post):
             yield
 
         times = [f"{number(time.monotonic() - begun)} s", f"{number(self.cpu_seconds() - cpu_before)} s"]
         self.rows.append([name, *times, f"{number(max(heaps_mib))} MiB", duration(max(posts_s) * 1000)])
         say(", ".join(self.rows[-1]))
-
-    @contextmanager
-    def repeating(self, pause_s: float, step: Callable[[Connection], None]) -> Iterator[None]:
-        """Runs the step on a thread. Its first failure fails the part."""
-        is_over = threading.Event()
-        failures: list[Exception] = []
-
-        def repeat() -> None:
-            try:
-                with self.connect() as connection:
-                    step(connection)
-                    while not is_over.wait(pause_s):
-                        step(connection)
-            except (OSError, RuntimeError, Failure) as failure:
-                failures.append(failure)
-
-        thread = threading.Thread(target=repeat)
-        thread.start()
-        try:
-            yield
-        finally:
-            is_over.set()
-            thread.join()
-        if failures:
-            raise Failure(str(failures[0]))
 
 
 def measure(run: Run) -> str:
@@ -177,7 +151,7 @@ def _join(team: Team, first: Machine) -> None:
 
     first.wait_for_index()
     code = json.loads(first.command("join-code", "--json"))["code"]
-    with team.chore("a join, until the new machine leads"), team.repeating(1, search):
+    with team.chore("a join, until the new machine leads"), repeating(team.connect, 1, search):
         second = team.start("join", code)
         wait_for("the takeover", has_taken_over)
         second.wait_for_index()
