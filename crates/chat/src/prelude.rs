@@ -73,7 +73,7 @@ pub use crate::types::events::{ChannelEdit, PersonalList};
 pub use crate::types::ids::*;
 pub use crate::types::manifest::{CopyName, Manifest, PIECE_BYTES, Piece, PieceHash};
 pub use crate::types::model::*;
-pub use crate::types::moves::{Exposure, MOVED_REPLIES_MAX, MoveRefusal};
+pub use crate::types::moves::{AudienceChange, MOVED_REPLIES_MAX, MoveRefusal};
 pub use crate::types::names::*;
 pub use crate::types::notes::{File, FileInfo, Forward, Note, Notes, Preview, Reaction};
 pub use crate::types::on_call::*;

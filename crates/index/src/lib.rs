@@ -3,7 +3,7 @@
 //! The index is derived from the store, and is never replicated. After any error it is thrown away and built anew.
 //!
 //! Reading order: `fields` (what is stored), `files` (checksums), `writer`, `memory`, `updater`; for a search `view`,
-//! `names`, `search`, `segment` and `union`.
+//! `names`, `search`, `segment`, `word_list` and `union`.
 //!
 //! Not here: what matches, and the confirmation of each proposal (`lockstep_chat::search`).
 
@@ -17,6 +17,7 @@ mod segment;
 mod union;
 mod updater;
 mod view;
+mod word_list;
 mod writer;
 
 pub use updater::{IndexSize, IndexUpdater, Published};

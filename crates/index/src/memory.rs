@@ -16,7 +16,7 @@ pub struct Summary {
     pub id: SegmentId,
     pub ids: RangeInclusive<u64>,
     pub times: RangeInclusive<u64>,
-    /// The size of the dictionary and the columns.
+    /// The size of the dictionary and the columns, and as much as the dictionary for its `WordList`.
     pub bytes: u64,
 }
 
@@ -24,7 +24,7 @@ impl Summary {
     fn read(source: &tantivy::Segment) -> Result<Self> {
         let columns = Columns::open(source)?;
         let bytes = |part| source.open_read(part).map(|file| file.len() as u64).map_err(tantivy::TantivyError::from);
-        let bytes = bytes(SegmentComponent::Terms)? + bytes(SegmentComponent::FastFields)?;
+        let bytes = 2 * bytes(SegmentComponent::Terms)? + bytes(SegmentComponent::FastFields)?;
         Ok(Self { id: source.id(), ids: columns.ids(), times: columns.times(), bytes })
     }
 }

@@ -3,12 +3,13 @@
 use crate::Result;
 use crate::fields::{ID, POSTED_AT, READERS, TERMS};
 use crate::union::Union;
+use crate::word_list::WordList;
 use lockstep_chat::Timestamp;
 use lockstep_chat::types::index::Rank;
-use lockstep_text::{Stem, may_hide_words};
+use lockstep_text::Stem;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use tantivy::columnar::ColumnValues;
 use tantivy::fastfield::AliveBitSet;
 use tantivy::postings::TermInfo;
@@ -25,7 +26,7 @@ pub struct Condition<'c> {
     pub terms: BTreeSet<String>,
     pub prefixes: BTreeSet<&'c str>,
     pub stems: Vec<&'c Stem>,
-    /// These cost a walk through the whole dictionary.
+    /// These cost a pass over all words of the dictionary.
     pub parts: Vec<&'c str>,
 }
 
@@ -45,6 +46,8 @@ impl Condition<'_> {
 pub struct Segment {
     pub columns: Columns,
     terms: Arc<InvertedIndexReader>,
+    /// The first search for a part of a word makes it.
+    word_list: Arc<OnceLock<WordList>>,
     removed: u32,
 }
 
@@ -54,6 +57,7 @@ impl Segment {
         Ok(Self {
             columns: Columns::of(&reader)?,
             terms: reader.inverted_index(TERMS)?,
+            word_list: Arc::default(),
             removed: reader.num_deleted_docs(),
         })
     }
@@ -70,6 +74,14 @@ impl Segment {
 
     pub fn word_count(&self) -> usize {
         self.terms.terms().num_terms()
+    }
+
+    fn word_list(&self) -> Result<&WordList> {
+        if let Some(list) = self.word_list.get() {
+            return Ok(list);
+        }
+        let list = WordList::of(self.terms.terms())?;
+        Ok(self.word_list.get_or_init(|| list))
     }
 
     /// `None` if the condition stands for too many words.
@@ -98,11 +110,8 @@ impl Segment {
         }
 
         if !parts.is_empty() {
-            let may_hold = |word: &str| may_hide_words(word) || parts.iter().any(|part| word.contains(*part));
-            // Earlier terms begin with a sign or a digit.
-            let mut words = dictionary.range().ge("a").into_stream()?;
-            while words.advance() {
-                if str::from_utf8(words.key()).is_ok_and(may_hold) && !take(Some(words.value())) {
+            for word in self.word_list()?.with_any(parts) {
+                if !take(dictionary.get(word)?.as_ref()) {
                     return Ok(None);
                 }
             }

@@ -31,7 +31,7 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let answer = match ask(confirmation.is_given()).await {
         Err(Error::Refused(problem)) if problem.code == Code::ConfirmationNeeded.name() => {
             let effect =
-                format!("Everybody who can read {channel} will see the messages of other people in this thread");
+                format!("The messages of other people in this thread will have exactly the readers of {channel}");
             confirmation.require(&[effect]).await?;
             ask(true).await?
         }

@@ -7,10 +7,9 @@ use serde_json::json;
 
 /// Ada is in `general` and `design`, and has `general` open. Returns the id of Bob's thread there.
 fn with_thread(team: &mut Team) -> String {
-    team.say("design", "Sketches go here");
+    team.read_and_leave("design");
     let id = team.say("general", "Which cover?");
     team.post("general", &json!({ "text": "The tulip", "thread": id }));
-    team.join("design");
     team.join("general");
     id
 }
@@ -40,13 +39,12 @@ fn an_open_thread_moves_with_its_draft() {
     let mut team = Team::start();
     let id = with_thread(&mut team);
     team.open(&format!("/c/general?thread={id}"));
-    team.ada.fill("[data-testid=thread] [data-testid=composer]", "Half a thought");
+    team.ada.click_with_mouse("[data-testid=thread] [data-testid=composer][contenteditable]");
+    team.ada.type_keys("Half a thought");
     team.ask("POST", &format!("/v1/messages/{id}/move"), &json!({ "channel": "design" }));
 
     team.until("the new place", r#"return location.pathname.startsWith("/c/design/")"#);
-    let draft =
-        r#"const box = one("composer", one("thread")); return (box.value ?? box.innerText).includes("Half a thought")"#;
-    team.until("the draft", draft);
+    team.until("the draft", r#"return one("composer", one("thread")).innerText === "Half a thought""#);
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use crate::support::accounts::{Person, closed, command};
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
 use crate::support::http::Request;
-use crate::support::streams::events;
+use crate::support::streams::{events, events_at};
 use serde_json::{Value, json};
 
 /// Bob has asked in `general`, and the admin Ada has replied. The texts are values of `Authorization`.
@@ -39,7 +39,7 @@ impl Team {
 
     /// Returns the new id.
     fn move_to(&self, channel: &str) -> Value {
-        self.ada().does("POST", &self.path("/move"), &json!({ "channel": channel }))["id"].take()
+        self.ada().does("POST", &self.path("/move"), &json!({ "channel": channel, "confirm": true }))["id"].take()
     }
 
     fn private_channel_of_ada(&self) -> String {
@@ -62,6 +62,32 @@ fn a_former_id_still_reads_stars_and_takes_replies_in_the_new_channel() {
     let reply = json!({ "text": "Agreed", "thread": team.thread });
     assert_eq!(team.bob().asks("POST", "/v1/channels/general/messages", &reply).json["code"], "thread_elsewhere");
     assert_eq!(team.bob().does("POST", "/v1/channels/design/messages", &reply)["message"]["thread"], id);
+}
+
+#[test]
+fn a_resumed_stream_shows_no_text_of_a_thread_that_has_moved() {
+    let team = Team::start();
+    let mut live = events(&team.cluster, &team.bob);
+    team.ada().posts("general", &json!({ "text": "The start" }));
+    let start = live.find(|event| event["message"]["text"] == "The start").expect("an event");
+    let thread = team.ada().posts("general", &json!({ "text": "A regret" }));
+    team.ada().posts("general", &json!({ "text": "Another regret", "thread": thread }));
+    live.find(|event| event["message"]["text"] == "Another regret").expect("an event");
+
+    team.ada().does("POST", &format!("/v1/messages/{thread}/move"), &json!({ "channel": "design" }));
+    live.find(|event| event["type"] == "messages_moved").expect("an event");
+    let path = format!("/v1/events?after={}", start["id"].as_str().expect("an id"));
+    let next = events_at(&team.cluster, &team.bob, &path).find(|event| event["user"].is_string()).expect("an event");
+    assert_eq!(next["type"], "messages_moved");
+}
+
+#[test]
+fn a_slack_bot_edits_its_message_under_the_former_id() {
+    let team = Team::start();
+    team.move_to("design");
+    let edit = json!({ "channel": "general", "ts": team.thread, "text": "Which flower?" });
+    assert_eq!(team.bob().does("POST", "/api/chat.update", &edit)["ok"], true);
+    assert_eq!(team.bob().does("GET", &team.path(""), &Value::Null)["message"]["text"], "Which flower?");
 }
 
 #[test]

@@ -45,7 +45,7 @@ impl Endpoint for Replies {
 pub(super) struct MoveTarget {
     /// The name of the channel to which the thread moves.
     channel: String,
-    /// An admin must send `true` to move the messages of other people out of a private channel, or to further guests.
+    /// An admin must send `true` to move the messages of other people into or out of a private channel, or to further guests.
     #[serde(default)]
     confirm: bool,
 }

@@ -1,13 +1,11 @@
 //! Gives a moved thread the inbox records of its former place, so that it is new for exactly those for whom it was new.
-//!
-//! The exception is `@channel`, which was meant for the members of the former channel.
 
 use super::follows::{self, Follow};
 use super::marks::{self, Pending};
 use super::mentions::{self, SEEN, Stored};
 use super::rules::{Reason, Standing};
 use super::{group_mentions, keys, reminders};
-use crate::channels::conversations;
+use crate::channels::{conversations, memberships};
 use crate::groups;
 use crate::table::keys::{mention, mentioned_by, name_of, under};
 use crate::table::kv::Result;
@@ -19,6 +17,18 @@ use crate::types::notes::Note;
 use crate::types::time::Timestamp;
 use std::collections::BTreeSet;
 
+/// The members of the groups that a message mentions, and those of its channel if it has `@channel`.
+pub(crate) fn called_together(store: &Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<BTreeSet<UserName>> {
+    let mut users = BTreeSet::new();
+    for group in group_mentions::named_by(store, id)? {
+        users.extend(groups::all_members(store, &group)?);
+    }
+    if store.has(&keys::for_all(channel).key(id))? {
+        users.extend(memberships::all_members(store, channel)?);
+    }
+    Ok(users)
+}
+
 /// Runs while the message and its thread's followers are still at `from`.
 pub(crate) fn copy_mentions(
     store: &mut Overlay<'_>,
@@ -28,10 +38,7 @@ pub(crate) fn copy_mentions(
 ) -> Result<()> {
     let is_hidden = notes::thread(own).is_some_and(|(_, is_shown)| !is_shown);
     let mut named = mentions::named_by(store, from)?.unwrap_or_default();
-    let mut without_position = BTreeSet::new();
-    for group in group_mentions::named_by(store, from.1)? {
-        without_position.extend(groups::all_members(store, &group)?);
-    }
+    let mut without_position = called_together(store, from)?;
 
     // The position in the thread moves along, and goes on to cover the mentions in hidden replies.
     for user in &named {
@@ -47,13 +54,14 @@ pub(crate) fn copy_mentions(
     }
 
     // The position in the former channel stays behind, so each other mention that is still new becomes a pending one.
+    let known = BTreeSet::from_iter(named.clone());
     for user in without_position {
         let item = Standing::of(store, &user, from.0.clone())?.item(from.1)?;
-        if item.is_some_and(|item| matches!(item.reason, Reason::Mention | Reason::Keyword))
+        if item.is_some_and(|item| matches!(item.reason, Reason::Mention | Reason::Keyword | Reason::Everyone))
             && conversations::may_see(store, from.0, &user)?
         {
             marks::set_pending(store, &user, to.1, Some(Pending::Edit(notes::posted_at(from.1, own))))?;
-            if !named.contains(&user) {
+            if !known.contains(&user) {
                 named.push(user);
             }
         }

@@ -18,7 +18,7 @@ use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChan
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
-use crate::table::overlay::{Overlay, encode};
+use crate::table::overlay::Overlay;
 use crate::table::{blocks, keys, notes};
 use crate::threads::{self, expired};
 use crate::types::audit::{AccountChange, ChannelAct};
@@ -164,8 +164,9 @@ fn remove(store: &mut Overlay<'_>, one: &Moving, new_id: Timestamp) -> Result<()
 
     blocks::remove_one(store, id)?;
     messages::remove_records(store, (channel, id))?;
-    store.put(keys::moved_to(id), encode(&new_id));
-    Ok(())
+    let former =
+        one.notes.iter().find_map(|note| if let Note::MovedFrom(former) = note { Some(*former) } else { None });
+    blocks::record_move(store, former, id, new_id)
 }
 
 #[cfg(test)]

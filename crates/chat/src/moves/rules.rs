@@ -2,7 +2,7 @@
 
 use super::{MoveThread, Moving};
 use crate::channels::conversations;
-use crate::inbox::group_mentions;
+use crate::inbox::moves as inbox_moves;
 use crate::messages::forwards;
 use crate::request::policy::require_no_guest;
 use crate::request::reach::{self, Reader};
@@ -12,12 +12,12 @@ use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::table::{blocks, keys, notes};
 use crate::threads::{self, expired};
-use crate::types::moves::{Exposure, MOVED_REPLIES_MAX, MoveRefusal};
+use crate::types::moves::{AudienceChange, MOVED_REPLIES_MAX, MoveRefusal};
 use crate::types::names::{ChannelName, UserName};
 use crate::types::notes::Note;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
-use crate::{accounts, groups, previews, reactions, stars};
+use crate::{accounts, previews, reactions, stars};
 
 /// The size of a thread's texts and records. Other writes wait while they are copied.
 const BYTES_MAX: usize = 4 << 20;
@@ -42,6 +42,7 @@ impl MoveThread {
         let source = Reader::user(user).require_message(store, self.id)?.channel;
         let target = &self.channel;
         conversations::require_unarchived(store, &source)?;
+        conversations::check_read_only(store, &source, user)?;
         conversations::require_writable(store, target, user)?;
         conversations::check_read_only(store, target, user)?;
         require(!source.is_direct() && !target.is_direct(), MoveRefusal::Direct.into())?;
@@ -49,9 +50,11 @@ impl MoveThread {
         require(notes::thread(&notes::of(store, &source, self.id)?).is_none(), MoveRefusal::Reply.into())?;
 
         let thread = read_thread(store, &source, self.id)?;
-        let has_words_of_others = has_words_of_others(store, &thread, user)?;
+        let change = audience_change(store, &source, target)?;
+        let has_new_readers = change.is_some_and(|change| change != AudienceChange::EntersPrivateChannel);
+        let has_words_of_others = has_words_of_others(store, &thread, user, has_new_readers)?;
         if has_words_of_others {
-            self.check_right_over_others(store, &source, user)?;
+            self.check_right_over_others(store, &source, user, change)?;
         }
 
         if let Some((retention_us, now)) = conversations::details(store, target)?.retention_us.zip(now) {
@@ -68,26 +71,25 @@ impl MoveThread {
         store: &Overlay<'_>,
         source: &ChannelName,
         user: &UserName,
+        change: Option<AudienceChange>,
     ) -> Result<(), Failure> {
         require_no_guest(store, user)?;
         let is_admin = accounts::may_manage(store, user)?;
         let is_creator = conversations::require_visible(store, source, user)?.created_by == *user;
         require(is_admin || is_creator, MoveRefusal::OfOthers.into())?;
 
-        let Some(exposure) = exposure(store, source, &self.channel)? else { return Ok(()) };
-        require(is_admin, MoveRefusal::NeedsAdmin(exposure).into())?;
-        require(self.is_confirmed, MoveRefusal::NeedsConfirmation(exposure).into())
+        let Some(change) = change else { return Ok(()) };
+        require(is_admin, MoveRefusal::NeedsAdmin(change).into())?;
+        require(self.is_confirmed, MoveRefusal::NeedsConfirmation(change).into())
     }
 }
 
-/// The thread belongs to the author of its first message, also after that message was deleted. In a private channel, even
-/// a name tells who its members are, so deleted replies, stars, reactions and votes count, too.
-fn has_words_of_others(store: &Overlay<'_>, thread: &[Moving], user: &UserName) -> Result<bool> {
-    let Some(first) = thread.first() else { return Ok(false) };
-    let is_private = restrictions::is_private(store, &first.message.channel)?;
-    for one in thread {
-        let counts = is_private || one.message.id == first.message.id || !notes::is_deleted(&one.notes);
-        if (counts && one.message.user != *user) || (is_private && names_others(store, one, user)?) {
+/// The thread belongs to the author of its first message, also after that message was deleted. New readers would learn
+/// even from a name who is in the former channel, so for them deleted replies, stars, reactions and votes count, too.
+fn has_words_of_others(store: &Overlay<'_>, thread: &[Moving], user: &UserName, has_new_readers: bool) -> Result<bool> {
+    for (place, one) in thread.iter().enumerate() {
+        let counts = has_new_readers || place == 0 || !notes::is_deleted(&one.notes);
+        if (counts && one.message.user != *user) || (has_new_readers && names_others(store, one, user)?) {
             return Ok(true);
         }
     }
@@ -102,17 +104,17 @@ fn names_others(store: &Overlay<'_>, one: &Moving, user: &UserName) -> Result<bo
     Ok(names.iter().any(|name| name != user) || notes::poll(&one.notes).is_some_and(|poll| poll.voters > 0))
 }
 
-fn exposure(store: &Overlay<'_>, source: &ChannelName, target: &ChannelName) -> Result<Option<Exposure>> {
+fn audience_change(store: &Overlay<'_>, source: &ChannelName, target: &ChannelName) -> Result<Option<AudienceChange>> {
     if restrictions::is_private(store, source)? {
-        return Ok(Some(Exposure::LeavesPrivateChannel));
+        return Ok(Some(AudienceChange::LeavesPrivateChannel));
     }
 
     for guest in reach::guests(store)? {
         if conversations::is_member(store, target, &guest)? && !conversations::is_member(store, source, &guest)? {
-            return Ok(Some(Exposure::ReachesGuests));
+            return Ok(Some(AudienceChange::ReachesGuests));
         }
     }
-    Ok(None)
+    Ok(restrictions::is_private(store, target)?.then_some(AudienceChange::EntersPrivateChannel))
 }
 
 fn read_thread(store: &Overlay<'_>, channel: &ChannelName, first: Timestamp) -> Result<Vec<Moving>, Failure> {
@@ -140,9 +142,7 @@ fn size_of_message(store: &Overlay<'_>, one: &Moving) -> Result<usize> {
     let (channel, id) = one.key();
     let mut people = stars::current(store, channel, id)?.count() as usize;
     people += notes::poll(&one.notes).map_or(0, |poll| poll.voters as usize);
-    for group in group_mentions::named_by(store, id)? {
-        people += groups::find(store, &group)?.map_or(0, |group| group.member_count as usize);
-    }
+    people += inbox_moves::called_together(store, one.key())?.len();
 
     let mut bytes = one.message.text.as_str().len() + PERSON_BYTES * people;
     for note in &one.notes {

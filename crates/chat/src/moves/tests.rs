@@ -49,10 +49,11 @@ impl Cluster {
         summary.items.into_iter().map(|item| (item.id, item.reason)).collect()
     }
 
-    fn opens_private(&mut self, number: usize, members: &[&str]) -> ChannelName {
-        let channel = numbered_channel(number).channel;
-        let opening =
+    fn opens_private(&mut self, members: &[&str]) -> ChannelName {
+        let channel = numbered_channel(1).channel;
+        let mut opening =
             Opening { title: Label::new("secret").ok(), members: members.iter().map(|name| user(name)).collect() };
+        opening.members.sort();
         self.by(members[0], OpenConversation { channel: channel.clone(), opening: opening.into() }).expect("opened");
         channel
     }
@@ -88,11 +89,14 @@ fn a_former_id_leads_to_the_last_one_only_for_readers_of_its_channel() {
     let mut cluster = with_plans();
     let id = cluster.posts_text("ada", "Salaries");
     let second = cluster.moves(id, "plans");
+    let third = cluster.moves(second, "general");
     let private = cluster.opens_private(&["ada", "bob"]);
-    let to = cluster.moves(second, private.as_str());
+    let to = cluster.moves(third, private.as_str());
 
-    assert_eq!(cluster.read("bob", ReadMessage { id }), Err(Refusal::MessageMoved { id, to }));
-    assert_eq!(cluster.read("eve", ReadMessage { id }), Err(Refusal::MessageNotFound(id)));
+    for id in [id, second, third] {
+        assert_eq!(cluster.read("bob", ReadMessage { id }), Err(Refusal::MessageMoved { id, to }));
+        assert_eq!(cluster.read("eve", ReadMessage { id }), Err(Refusal::MessageNotFound(id)));
+    }
 }
 
 #[test]
@@ -190,6 +194,18 @@ fn an_unread_mention_of_a_group_follows_for_its_members() {
 }
 
 #[test]
+fn an_unread_call_of_the_channel_follows_and_an_edit_does_not_repeat_it() {
+    let mut cluster = with_plans();
+    let id = cluster.posts_text("ada", "@channel The door is locked");
+    cluster.reads_general("bob", id);
+
+    let first = cluster.moves(id, "plans");
+    assert_eq!([cluster.new_for("bob"), cluster.new_for("eve")], [vec![], vec![(first, Reason::Mention)]]);
+    cluster.edits("ada", first, "@channel The door is locked.");
+    assert_eq!(cluster.new_for("bob"), []);
+}
+
+#[test]
 fn a_move_does_not_make_the_other_channel_unread() {
     let mut cluster = with_plans();
     let last = cluster.posts_to("eve", &channel("plans"), Vec::new());
@@ -226,12 +242,24 @@ fn only_a_confirming_admin_moves_the_traces_of_others_out_of_a_private_channel()
     let id = cluster.posts_to("bob", &private, Vec::new());
     cluster.by("eve", Star { id }).expect("starred");
 
-    let exposure = Exposure::LeavesPrivateChannel;
+    let change = AudienceChange::LeavesPrivateChannel;
     let confirmed = MoveThread { is_confirmed: true, ..moving(id, &channel("plans")) };
-    assert_eq!(cluster.tries_move("bob", confirmed.clone()), Err(MoveRefusal::NeedsAdmin(exposure).into()));
+    assert_eq!(cluster.tries_move("bob", confirmed.clone()), Err(MoveRefusal::NeedsAdmin(change).into()));
     let unconfirmed = cluster.tries_move("ada", moving(id, &channel("plans")));
-    assert_eq!(unconfirmed, Err(MoveRefusal::NeedsConfirmation(exposure).into()));
+    assert_eq!(unconfirmed, Err(MoveRefusal::NeedsConfirmation(change).into()));
     assert!(cluster.tries_move("ada", confirmed).is_ok());
+}
+
+#[test]
+fn the_creator_of_a_channel_cannot_hide_the_messages_of_others_in_a_private_one() {
+    let mut cluster = with_plans();
+    let private = cluster.opens_private(&["eve"]);
+    let [of_bob, own] = ["bob", "eve"].map(|name| cluster.posts_to(name, &channel("plans"), Vec::new()));
+
+    let confirmed = MoveThread { is_confirmed: true, ..moving(of_bob, &private) };
+    let refusal = MoveRefusal::NeedsAdmin(AudienceChange::EntersPrivateChannel);
+    assert_eq!(cluster.tries_move("eve", confirmed), Err(refusal.into()));
+    assert!(cluster.tries_move("eve", moving(own, &private)).is_ok());
 }
 
 #[test]
@@ -239,8 +267,9 @@ fn a_move_to_a_new_guest_needs_a_confirmation() {
     let mut cluster = with_plans();
     cluster.by("ada", make_guest("eve", &["plans"], None)).expect("a guest");
     cluster.by("eve", RemoveMember { channel: channel("general"), member: user("eve") }).ok();
-    let id = cluster.posts_text("bob", "Our margin");
-    let refusal = MoveRefusal::NeedsConfirmation(Exposure::ReachesGuests);
+    let id = cluster.posts_text("ada", "Our margin");
+    cluster.by("bob", Star { id }).expect("starred");
+    let refusal = MoveRefusal::NeedsConfirmation(AudienceChange::ReachesGuests);
     assert_eq!(cluster.tries_move("ada", moving(id, &channel("plans"))), Err(refusal.into()));
 }
 

@@ -14,13 +14,14 @@ use crate::table::kv::{Direction, Result, Table};
 use crate::table::memo::{self, Fact};
 use crate::table::overlay::Overlay;
 use crate::table::scan::stop_if;
-use crate::table::{keys, notes};
+use crate::table::{blocks, keys, notes};
 use crate::types::model::{Message, PAGE_BYTES_MAX, PAGE_MAX, Page, Period};
 use crate::types::names::ChannelName;
 use crate::types::notes::{Note, Notes};
 use crate::types::time::Timestamp;
 use crate::{channels, search};
-use std::ops::ControlFlow;
+use serde::{Deserialize, Serialize};
+use std::ops::{ControlFlow, RangeInclusive};
 
 /// How many pages one query reads to fill its own. Then the client continues with a cursor.
 const ROUNDS_MAX: usize = 10;
@@ -72,6 +73,7 @@ pub(crate) fn find(store: &Overlay<'_>, reader: Reader<'_>, period: Period, quer
     for _ in 0..ROUNDS_MAX {
         if let Some(channel) = &channel {
             rest = skip_late(store, &channel.name, period, rest)?;
+            rest = skip_early(store, &channel.name, period, rest)?;
         }
         if let Some(page) = query.page_mut() {
             // One more message tells whether another page follows.
@@ -95,24 +97,59 @@ pub(crate) fn find(store: &Overlay<'_>, reader: Reader<'_>, period: Period, quer
     Ok(kept.finish(true, if rest.ascending { rest.after } else { rest.before }))
 }
 
-/// The earliest time of posting from an id on, at every `STEP`th `Note::PostedAt` and at the id 0. The highest id comes first.
-fn earliest_times(store: &Overlay<'_>, channel: &ChannelName) -> Result<Vec<(Timestamp, Timestamp)>> {
-    memo::recall(store.memo(), (Fact::EarliestTimes, channel), || {
-        let (mut steps, mut earliest, mut count) = (Vec::new(), Timestamp(u64::MAX), 0_usize);
+/// `STEP` consecutive ones among the messages with a `Note::PostedAt`.
+#[derive(Serialize, Deserialize)]
+struct Span {
+    ids: RangeInclusive<Timestamp>,
+    times: RangeInclusive<Timestamp>,
+}
+
+/// The highest ids come first. Fewer than `STEP` messages with the lowest ids are in no span.
+fn spans(store: &Overlay<'_>, channel: &ChannelName) -> Result<Vec<Span>> {
+    memo::recall(store.memo(), (Fact::PostingSpans, channel), || {
+        let (mut spans, mut open) = (Vec::new(), Vec::new());
         let all = keys::all_notes(channel, &Page { limit: 0, before: None, after: None, ascending: false });
         store.kv().scan(Table::Store, &all, Direction::Forward, &mut |key, value| {
-            if let Some(posted_at) = notes::stored_posting_time(value) {
-                earliest = earliest.min(posted_at);
-                count += 1;
-                if count.is_multiple_of(STEP) {
-                    steps.push((keys::id_of(key)?, earliest));
-                }
+            let Some(posted_at) = notes::stored_posting_time(value) else { return Ok(ControlFlow::Continue(())) };
+            let id = keys::id_of(key)?;
+            open.push((id, posted_at));
+            if let Some([(highest, _), ..]) = open.as_array::<STEP>() {
+                let times = || open.iter().map(|(_, time)| *time);
+                let times = times().fold(posted_at, Ord::min)..=times().fold(posted_at, Ord::max);
+                spans.push(Span { ids: id..=*highest, times });
+                open.clear();
             }
             Ok(ControlFlow::Continue(()))
         })?;
-        steps.push((Timestamp(0), earliest));
-        Ok(steps)
+        Ok(spans)
     })
+}
+
+/// Moves the start of a page past spans that are too early for the period. It only counts their messages, because one
+/// without a note would be too many, and may belong to the period.
+fn skip_early(store: &Overlay<'_>, channel: &ChannelName, period: Period, page: Page) -> Result<Page> {
+    let (Some(after), Some(start)) = (period.after, if page.ascending { page.after } else { page.before }) else {
+        return Ok(page);
+    };
+    let mut spans = spans(store, channel)?;
+    if page.ascending {
+        spans.reverse();
+    }
+    let ahead = spans.iter().skip_while(|span| !span.ids.contains(&start));
+    let mut early = ahead.take_while(|span| *span.times.end() <= after).map(|span| &span.ids).peekable();
+    let Some(first) = early.peek() else { return Ok(page) };
+
+    let edge = if page.ascending { first.start().0.saturating_sub(1) } else { first.end().0.saturating_add(1) };
+    let (mut rest, mut count) = (page, 0_usize);
+    blocks::walk(store.kv(), channel, &page.beyond(Timestamp(edge)), &mut |(id, ..), _| {
+        count += 1;
+        if count.is_multiple_of(STEP) {
+            stop_if(early.next().is_none_or(|ids| id != *if page.ascending { ids.end() } else { ids.start() }))?;
+            rest = page.beyond(id);
+        }
+        ControlFlow::Continue(())
+    })?;
+    Ok(rest)
 }
 
 /// Moves the start of a page past messages that are too late for the period. Reads only notes, not messages.
@@ -122,8 +159,8 @@ fn skip_late(store: &Overlay<'_>, channel: &ChannelName, period: Period, page: P
         return Ok(page);
     }
 
-    let late_steps = earliest_times(store, channel)?.into_iter().take_while(|(_, earliest)| *earliest > last_early);
-    let before = late_steps.map(|(id, _)| id).chain(page.before).min();
+    let late_spans = spans(store, channel)?.into_iter().take_while(|span| *span.times.start() > last_early);
+    let before = late_spans.map(|span| *span.ids.start()).chain(page.before).min();
     let late = Page { before, after: page.after.max(Some(last_early)), ..page };
     let (mut scanned, mut next) = (0, None);
     store.kv().scan(Table::Store, &keys::all_notes(channel, &late), keys::direction(&page), &mut |key, value| {

@@ -350,3 +350,22 @@ fn a_page_before_a_date_skips_the_later_messages_of_an_import() {
     assert_eq!(texts(&found), ["2", "1"]);
     assert!(work.pairs < 200, "{work:?}");
 }
+
+#[test]
+fn a_page_after_a_date_skips_the_earlier_messages_of_an_import_but_no_post_among_them() {
+    let mut cluster = Cluster::team(14);
+    let mut post = |text: &str, with| cluster.by("bob", rich_post("general", text, with)).expect("posted");
+    for at in (1..=1_502).map(Timestamp) {
+        post(&at.0.to_string(), vec![PostPart::PostedAt(at)]);
+        if at.0 == 700 {
+            post("today", Vec::new());
+        }
+    }
+
+    for (ascending, expected) in [(true, ["today", "1501", "1502"]), (false, ["1502", "1501", "today"])] {
+        let period = Period { before: None, after: Some(Timestamp(1_500)) };
+        let history = ReadHistory { channel: channel("general"), page: Page { ascending, ..page(9) } };
+        let found = cluster.read("ada", During { period, read: history }).expect("a page");
+        assert_eq!((texts(&found), found.has_more), (expected.to_vec(), false));
+    }
+}

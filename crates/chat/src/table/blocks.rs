@@ -180,11 +180,27 @@ pub(crate) fn find_block(store: &Overlay<'_>, id: Timestamp) -> Result<Option<Bl
 
 /// The last id of a message that has moved. That message may be gone since.
 pub(crate) fn moved_to(store: &Overlay<'_>, id: Timestamp) -> Result<Option<Timestamp>> {
-    let mut last = id;
-    while let Some(next) = store.read::<Timestamp>(&keys::moved_to(last))?.filter(|next| *next > last) {
-        last = next;
+    match store.read(&keys::moved_to(id))? {
+        Some(original) if original < id => store.read(&keys::moved_to(original)),
+        last => Ok(last),
     }
-    Ok((last != id).then_some(last))
+}
+
+/// The original id of a message leads to its last one, and each id between them leads to the original. So the number of
+/// moves does not slow a lookup. `former` is the id that the message had before `id`.
+pub(crate) fn record_move(
+    store: &mut Overlay<'_>,
+    former: Option<Timestamp>,
+    id: Timestamp,
+    new_id: Timestamp,
+) -> Result<()> {
+    let mut original = id;
+    if let Some(former) = former {
+        original = store.read(&keys::moved_to(former))?.unwrap_or(former).min(former);
+        store.put(keys::moved_to(id), encode(&original));
+    }
+    store.put(keys::moved_to(original), encode(&new_id));
+    Ok(())
 }
 
 /// A channel's oldest blocks that hold no message younger than `cutoff`. Stops once they hold `messages_max` messages.

@@ -59,7 +59,7 @@ pub(crate) enum Fact {
     /// The ids of the starred messages. Its name is `STARS`, a zero byte, and a channel or nothing.
     StarredIds,
     /// See `reads/period.rs`.
-    EarliestTimes,
+    PostingSpans,
     /// Its name comes from `stamps::audit_chunk`.
     AuditChunk,
     /// The accounts that are disabled, or unused and not in the company's directory.
@@ -92,7 +92,7 @@ impl Fact {
             Self::MemberCount => Part::Members,
             Self::Reach | Self::Joined | Self::JoinedGroups | Self::Closings => Part::Access,
             Self::HasLaterMarks | Self::SavedIds => Part::Saved,
-            Self::EarliestTimes => Part::PostingTimes,
+            Self::PostingSpans => Part::PostingTimes,
             Self::Mentioned => Part::Mentions,
             Self::Watching | Self::Choices | Self::NewestDone | Self::NewestPending | Self::NewestReminded => {
                 Part::Marks

@@ -26,18 +26,20 @@ pub enum MoveRefusal {
     #[error("other people have taken part in this thread, so only the channel's creator or an admin can move it")]
     OfOthers,
     #[error("only an admin moves the messages of other people {0}")]
-    NeedsAdmin(Exposure),
+    NeedsAdmin(AudienceChange),
     #[error("this moves the messages of other people {0}; confirm the move")]
-    NeedsConfirmation(Exposure),
+    NeedsConfirmation(AudienceChange),
 }
 
-/// A way in which a move shows messages to people whom their authors did not expect.
+/// A way in which a move gives messages other readers than their authors expected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error, Serialize, Deserialize)]
-pub enum Exposure {
+pub enum AudienceChange {
     #[error("out of a private channel")]
     LeavesPrivateChannel,
     #[error("to guests who cannot read them now")]
     ReachesGuests,
+    #[error("into a private channel")]
+    EntersPrivateChannel,
 }
 
 impl MoveRefusal {

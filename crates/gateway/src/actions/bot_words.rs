@@ -71,6 +71,7 @@ fn cause(language: &Language, unsent: &Unsent) -> String {
     match unsent.code.as_str() {
         "channel_not_found" => language.text("you are no longer in the conversation", &[]),
         "message_not_found" => language.text("the thread is gone", &[]),
+        "thread_elsewhere" => language.text("the thread has moved to another channel", &[]),
         "internal" => language.text("a bug in Lockstep has stopped it", &[]),
         "unauthenticated" => language.text("your access had ended", &[]),
         "channel_archived" => language.text("the channel was archived", &[]),

@@ -1,42 +1,74 @@
-//! Removes the old text of an edited or deleted message from the buffer. An index finds the message's events.
+//! Removes the old text of an edited, deleted or moved message from the buffer. An index finds the message's events.
 
 use super::Frame;
 use lockstep_protocol::feed::{Buffer, Change};
 use lockstep_protocol::ids::Timestamp;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-/// Both lists have the message and the sequence number of each buffered event that shows a message.
+/// The sequence numbers of buffered events, by the id of a message.
 #[derive(Default)]
-pub(super) struct Edits {
+struct EventIndex {
     by_message: BTreeSet<(Timestamp, u64)>,
     by_age: VecDeque<(Timestamp, u64)>,
 }
 
-impl Edits {
-    /// Takes note of the events from `old_end` on, and applies their edits. Trim the buffer afterwards.
-    pub(super) fn apply(&mut self, buffer: &mut Buffer<Frame>, old_end: u64) {
+impl EventIndex {
+    fn add(&mut self, message: Option<Timestamp>, sequence: u64) {
+        let entry = message.map(|message| (message, sequence));
+        self.by_message.extend(entry);
+        self.by_age.extend(entry);
+    }
+
+    fn forget_evicted(&mut self, buffer: &Buffer<Frame>) {
         while let Some(evicted) = self.by_age.pop_front_if(|(_, sequence)| buffer.has_evicted(*sequence)) {
             self.by_message.remove(&evicted);
         }
+    }
 
-        let mut last_edits = BTreeMap::new();
+    fn revise(&self, buffer: &mut Buffer<Frame>, message: Timestamp, revise: impl Fn(&Frame) -> Frame) {
+        for (_, sequence) in self.by_message.range((message, 0)..=(message, u64::MAX)) {
+            let Some(revised) = buffer.get(*sequence).map(|(_, frame)| revise(frame)) else { continue };
+            let bytes = revised.bytes();
+            buffer.revise(*sequence, revised, bytes);
+        }
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Edits {
+    /// The events that show a message.
+    messages: EventIndex,
+    /// The events that show a reply, under the first message of its thread.
+    replies: EventIndex,
+}
+
+impl Edits {
+    /// Takes note of the events from `old_end` on, and applies their edits and moves. Trim the buffer afterwards.
+    pub(super) fn apply(&mut self, buffer: &mut Buffer<Frame>, old_end: u64) {
+        self.messages.forget_evicted(buffer);
+        self.replies.forget_evicted(buffer);
+
+        let (mut last_edits, mut moved) = (BTreeMap::new(), Vec::new());
         for sequence in old_end..buffer.end() {
             let Some((_, frame)) = buffer.get(sequence) else { continue };
-            let Some(message) = frame.message() else { continue };
-            self.by_message.insert((message, sequence));
-            self.by_age.push_back((message, sequence));
-            if matches!(frame.change(), Change::MessageEdited { .. } | Change::MessageDeleted { .. }) {
-                last_edits.insert(message, frame.clone());
+            self.messages.add(frame.message(), sequence);
+            self.replies.add(frame.thread(), sequence);
+            match frame.change() {
+                Change::MessageEdited { id, .. } | Change::MessageDeleted { id, .. } => {
+                    last_edits.insert(*id, frame.clone());
+                }
+                Change::MessagesMoved { thread, has_arrived: false, .. } => moved.push(*thread),
+                _ => {}
             }
         }
 
         for (message, edit) in last_edits {
-            for (_, sequence) in self.by_message.range((message, 0)..=(message, u64::MAX)) {
-                let Some((_, frame)) = buffer.get(*sequence) else { continue };
-                let revised = frame.with_message_from(&edit);
-                let bytes = revised.bytes();
-                buffer.revise(*sequence, revised, bytes);
-            }
+            self.messages.revise(buffer, message, |frame| frame.with_message_from(&edit));
+        }
+        // A later edit or deletion names the new id, and would not reach these events.
+        for thread in moved {
+            self.messages.revise(buffer, thread, Frame::withdrawn);
+            self.replies.revise(buffer, thread, Frame::withdrawn);
         }
     }
 }
@@ -73,6 +105,6 @@ mod tests {
             Some(message.text.as_str())
         });
         assert_eq!(Vec::from_iter(texts), ["new", "other", "new"]);
-        assert_eq!(edits.by_message.len(), 3);
+        assert_eq!(edits.messages.by_message.len(), 3);
     }
 }

@@ -107,6 +107,22 @@ impl Frame {
         Self(Arc::new((FeedEvent { id, event, subject, concerned }, OnceLock::new(), bytes)))
     }
 
+    /// The thread of the reply that the event shows.
+    pub fn thread(&self) -> Option<Timestamp> {
+        let Subject::Message(_, notes) = &self.0.0.subject else { return None };
+        notes.iter().find_map(|note| if let Note::Thread { first, .. } = note { Some(*first) } else { None })
+    }
+
+    /// A copy of this event without its message. No stream passes it on.
+    #[must_use]
+    pub fn withdrawn(&self) -> Self {
+        Self::of(FeedEvent { subject: Subject::Account, ..self.0.0.clone() })
+    }
+
+    pub fn is_withdrawn(&self) -> bool {
+        matches!(self.0.0.subject, Subject::Account) && self.0.0.event.message().is_some()
+    }
+
     pub fn of(feed_event: FeedEvent) -> Self {
         let bytes = bytes_of(&feed_event.subject);
         Self(Arc::new((feed_event, OnceLock::new(), bytes)))

@@ -377,6 +377,7 @@ impl Subscription {
                 Some(_) | None => self.scope.has_changed = true,
             }
             match self.follower.step(now, buffer) {
+                Step::Event(_, frame) if frame.is_withdrawn() => {}
                 // The later event shows the same profile, or a newer one.
                 Step::Event(at, frame)
                     if self.scope.is_joined()

@@ -49,9 +49,10 @@ impl Team {
         if author != *by {
             let is_new_guest =
                 |user| self.is_guest(user) && self.is_member(user, target) && !self.is_member(user, &source);
-            let is_exposed = self.is_private(&source) || self.people.keys().any(is_new_guest);
+            let has_other_readers =
+                self.is_private(&source) || self.is_private(target) || self.people.keys().any(is_new_guest);
             need(!self.is_guest(by) && self.manages(by, &source))?;
-            need(!is_exposed || (thread.is_confirmed && (self.is_admin(by) || !self.is_closed)))?;
+            need(!has_other_readers || (thread.is_confirmed && (self.is_admin(by) || !self.is_closed)))?;
         }
 
         let new_id = Timestamp(at.0 - MOVED_REPLIES_MAX as u64);

@@ -159,13 +159,13 @@ impl<'a> SlackRequest<'a> {
         channel(self.parameters.needed("channel")?)
     }
 
-    /// The message that `field` names, if it is in the channel.
+    /// The message that `field` names, if it is in the channel, or has moved since.
     pub async fn find_message(&self, field: &str) -> Result<NotedMessage, SlackError> {
         let channel = self.channel()?;
         let text = self.parameters.needed(field)?;
         let id = Timestamp::parse(text).map_err(|reason| SlackError::because("bad_timestamp", reason))?;
         match self.read(ReadMessage { id }).await {
-            Ok(found) if found.message.channel == channel => Ok(found),
+            Ok(found) if found.message.channel == channel || found.message.id != id => Ok(found),
             Err(refused) if refused.code != "message_not_found" => Err(refused),
             found => {
                 let key = self.read(ReadChannel { channel }).await?.channel.name;

@@ -7,11 +7,11 @@ import { loadSheet } from "../../lib/lazy.js";
 import { sleep } from "../../lib/time.js";
 import { deleteMessage, react, toggleReaction } from "../../store/actions.js";
 import { apps, loadApps } from "../../store/apps.js";
-import { channel as channelOf, isDirect } from "../../store/channels.js";
+import { isDirect } from "../../store/channels.js";
 import { isSaved, later, save, unsave } from "../../store/later.js";
 import { channelPath } from "../../store/router.js";
 import { isShared, me } from "../../store/session.js";
-import { mayChange } from "../channels/rights.js";
+import { mayChange, whyClosed } from "../channels/rights.js";
 import { announce } from "../ui/announce.js";
 import { toast } from "../ui/toast.js";
 import { copyText } from "./actions.js";
@@ -53,7 +53,7 @@ export const forward = async (message) => (await styled(import("./forward.js")))
 
 /** The server also refuses an author once somebody else has taken part. @param {Message} message */
 export const canMove = ({ channel, thread, user, alert }) =>
-  !thread && !alert && !isDirect(channel) && !channelOf(channel).archived && (user === me() || mayChange(channel));
+  !thread && !alert && !isDirect(channel) && !whyClosed(channel) && (user === me() || mayChange(channel));
 
 /** @param {Message} message */
 export const move = async (message) => (await styled(import("./move.js"))).openMove(message);

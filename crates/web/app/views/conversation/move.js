@@ -16,23 +16,29 @@ import { GuestLine } from "./guests.js";
 /** @import { Message } from "../../store/messages.js" */
 
 /** @param {string} source @param {string} target */
-function mayExpose(source, target) {
+function effectOnReaders(source, target) {
   const channel = labelOf(target);
-  const text = isPrivate(source)
-    ? t("{source} is private. Everybody who can read {channel} will see what other people wrote in this thread.", {
+  if (isPrivate(source)) {
+    return t("{source} is private. Everybody who can read {channel} will see what other people wrote in this thread.", {
       source: labelOf(source),
       channel,
-    })
+    });
+  }
+  return isPrivate(target)
+    ? t("{channel} is private. Only its members will see what other people wrote in this thread.", { channel })
     : t("{channel} has guests who cannot read this thread now. They will see what other people wrote in it.", {
       channel,
     });
-  return confirmed({
-    title: t("Show this thread to more people?"),
-    text,
+}
+
+/** @param {string} source @param {string} target */
+const mayChangeReaders = (source, target) =>
+  confirmed({
+    title: t("Change who can read this thread?"),
+    text: effectOnReaders(source, target),
     action: t("Move|a thread"),
     isCautious: true,
   });
-}
 
 /** Gives the new id, or null if the user has declined. @param {{ id: string, channel: string }} message @param {string} target */
 async function moveTo({ id, channel }, target) {
@@ -43,7 +49,7 @@ async function moveTo({ id, channel }, target) {
     return await send(false);
   } catch (error) {
     if (!(error instanceof ApiError) || error.code !== "confirmation_needed") throw error;
-    return await mayExpose(channel, target) ? send(true) : null;
+    return await mayChangeReaders(channel, target) ? send(true) : null;
   }
 }
 

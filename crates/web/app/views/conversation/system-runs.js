@@ -21,10 +21,10 @@ export function merged(all, ids) {
     const continues = run && run.type === next.type && run.user === next.user && dayOf(run) === dayOf(next) &&
       !ids.some((id) => id > run.id && id < next.id);
     if (!continues) runs.push({ ...next });
-    else {Object.assign(run, {
-        members: [...new Set([...run.members, ...next.members])],
-        others: run.others + next.others,
-      });}
+    else {
+      run.members = [...new Set([...run.members, ...next.members])];
+      run.others += next.others;
+    }
   }
   return runs;
 }
