@@ -170,7 +170,7 @@ enum Command {
     Edit(edit::Edit),
     /// Delete a message, and leave a placeholder
     Delete(edit::Delete),
-    /// Move a message with its replies to another channel, and print its new id
+    /// Move a message with its replies to another channel
     Move(move_thread::Arguments),
     /// React to a message, or take the reaction back
     React(react::Arguments),

@@ -1,4 +1,4 @@
-//! Who may move a thread, and what follows it.
+//! The rights and limits of a move, and the records that follow a thread.
 
 use super::MoveThread;
 use crate::inbox::tests::team;

@@ -1,4 +1,4 @@
-//! Which changes of a channel leave a system message, and who reads it.
+//! The changes of a channel that leave a system message, and its readers.
 
 use super::SystemChange::{self, MadePrivate, MembersAdded, MembersRemoved, TopicChanged};
 use crate::testing::prelude::*;
