@@ -62,7 +62,7 @@ fn a_click_on_a_message_or_its_buttons(team: &mut Team, id: &str) {
 }
 
 fn the_keyboard_still_gives_commands(team: &mut Team, id: &str) {
-    team.ada.click_with_mouse(css(&format!("main [data-id='{id}'] + article [data-testid=text]")));
+    team.ada.click_with_mouse(css(&format!("main [data-id='{id}'] ~ article [data-testid=text]")));
     team.ada.type_keys(&format!("{ARROW_UP}sorry, typo{ENTER}"));
     team.wait_until_stored("general", "sorry, typo");
     assert_eq!(marks(team, id), json!([[], ["+1"]]));
