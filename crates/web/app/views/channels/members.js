@@ -90,7 +90,7 @@ async function readMembers(key, q, cursor, signal) {
 
 /** @param {string} key @param {string} handle */
 function effectOfRemoval(key, handle) {
-  const values = { name: handle, channel: labelOf(key) };
+  const values = { name: nameOf(handle), channel: labelOf(key) };
   if (!isPrivate(key) && !isGuestAccount(handle)) {
     return t("{channel} is public, so everybody in the team can still read it, and join it again.", values);
   }

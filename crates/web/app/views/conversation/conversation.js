@@ -10,7 +10,7 @@ import { canEdit } from "../../store/actions.js";
 import { callHere, isStageOpen } from "../../store/calls.js";
 import { isDirect, labelOf } from "../../store/channels.js";
 import { connection } from "../../store/connection.js";
-import { draft, setDraft } from "../../store/drafts.js";
+import { allDrafts, draft, setDraft } from "../../store/drafts.js";
 import { onEvent } from "../../store/events.js";
 import { summary } from "../../store/inbox.js";
 import { isJoinedKnown } from "../../store/joined.js";
@@ -84,12 +84,38 @@ function useIsMissing({ timeline }) {
   return isMissing;
 }
 
+/**
+ * Brings the text that the user has typed at a former place of a moved thread. Its files were uploaded there, and stay.
+ * @param {string} channel @param {string} thread
+ */
+function useFormerDraft(channel, thread) {
+  const former = messageOf(thread)?.moved_from &&
+    allDrafts().find((one) => one.text && one.thread && !messageOf(one.thread) && movedTo(one.thread)?.id === thread);
+  useEffect(() => {
+    if (!former) return;
+    setDraft({ channel: former.channel, thread: former.thread }, { text: "" });
+    setDraft({ channel, thread }, { text: [draft({ channel, thread }).text, former.text].filter(Boolean).join("\n") });
+  }, [former && former.thread]);
+}
+
+/** @param {{ channel: string, thread: string }} place */
+function MissingThread(place) {
+  const { text } = draft(place);
+  return h(
+    "div",
+    { class: "no-thread", "data-testid": "no-thread" },
+    h("p", { class: "muted" }, t("This thread was deleted, or has moved to a channel that you cannot read.")),
+    text && [h("h3", null, t("Your unsent reply")), h("p", { class: "former-draft", dir: "auto" }, text)],
+  );
+}
+
 /** @param {{ channel: string, thread: string, reply: string | null }} props */
 function Thread({ channel: key, thread, reply }) {
   const reader = useMemo(() => new Reader(key, thread, reply), [reply]);
   const first = messageOf(thread);
   const isMissing = useIsMissing(reader) || first === null || (first && first.channel !== key);
-  const follow = summary.value && first && following();
+  const follow = summary.value && first && !isMissing && following();
+  useFormerDraft(key, thread);
   const close = {
     type: "button",
     title: t("Close (Esc)"),
@@ -118,7 +144,7 @@ function Thread({ channel: key, thread, reply }) {
       h("button", { ...close, class: "tool wide-only" }, icon("close")),
     ]),
     isMissing
-      ? h("p", { class: "no-thread muted" }, t("This thread does not exist, or was deleted."))
+      ? h(MissingThread, { channel: key, thread })
       : [h(List, { key: reply ?? "", reader, isShown: true }), belowList(reader)],
   );
 }
@@ -149,17 +175,6 @@ function movedAddress(target, thread) {
   return message ? channelPath(message.channel, message.id) : null;
 }
 
-/** The files of a draft were uploaded to the former channel, so they stay there. @param {string} channel @param {string | null} thread */
-function carryDraft(channel, thread) {
-  const first = movedTo(thread);
-  const { text } = draft({ channel, thread });
-  if (!first || !text) return;
-
-  const place = { channel: first.channel, thread: first.id };
-  setDraft(place, { text: [draft(place).text, text].filter(Boolean).join("\n") });
-  setDraft({ channel, thread }, { text: "" });
-}
-
 /**
  * A switch keeps the pane with its elements. Each `Scope` takes care that no state passes to the next conversation.
  * @param {{ reader: Reader, readers: Reader[], isReady: boolean }} props `isReady`: whether the list can open
@@ -185,7 +200,6 @@ export function Conversation({ route: { parts: [key, wanted], query } }) {
   const address = moved ?? (isLost ? null : rightAddress(key, target));
   const { reader, readers } = useReaders(key, target, !reply);
   const isMissing = useIsMissing(reader);
-  useEffect(() => void (moved && carryDraft(key, thread)), [moved]);
   useEffect(() => void (address && replace(address)), [address]);
   // A first visit reads the messages while the read position is still on its way.
   const isEarly = !isJoinedKnown.value && !target && connection.value.state === "live";
