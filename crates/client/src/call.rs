@@ -203,7 +203,7 @@ pub fn react(id: &str, name: &str, on: bool) -> Call<OneMessage> {
 
 /// Moves a message with its replies to another channel. The answer has the new `id` of that message.
 ///
-/// An admin must `confirm` a move that shows the messages of other people to new readers.
+/// An admin must `confirm` a move that changes who can read the messages of other people.
 pub fn move_thread(id: &str, channel: &str, confirm: bool) -> Call<Value> {
     let body = serde_json::json!({ "channel": channel, "confirm": confirm });
     Call::new("POST", format!("/v1/messages/{}/move", escaped(id))).with_body(&body)

@@ -60,6 +60,7 @@ fn an_admin_deletes_a_channel_and_restores_it() {
     team.pictures("delete-channel");
     team.ada.click("[data-testid=confirm] .primary");
     wait_for_sidebar(&mut team.ada, &["general"]);
+    team.until("another channel", r#"return location.pathname === "/c/general""#);
 
     team.open("/admin/channels");
     assert!(text(&mut team.ada, "deleted-channel").contains("Will be erased on"));

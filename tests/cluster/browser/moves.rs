@@ -14,6 +14,12 @@ fn with_thread(team: &mut Team) -> String {
     id
 }
 
+fn open_with_draft(team: &mut Team, thread: &str) {
+    team.open(&format!("/c/general?thread={thread}"));
+    team.ada.click_with_mouse("[data-testid=thread] [data-testid=composer][contenteditable]");
+    team.ada.type_keys("Half a thought");
+}
+
 #[test]
 #[ignore = "needs the packages chromium and chromium-driver"]
 fn an_admin_moves_a_thread_and_its_old_link_follows() {
@@ -26,7 +32,14 @@ fn an_admin_moves_a_thread_and_its_old_link_follows() {
     team.ada.click(button("Move"));
 
     team.until("no message", r#"return !message("Which cover?")"#);
-    team.wait_until_unread("design", false);
+    team.wait_until_unread("design", true);
+    team.ada.wait_for(css("[data-testid=system-message] a").showing("moved a thread to #design"));
+    team.pictures("thread-has-left");
+
+    team.go("/unread");
+    team.until("the unread thread", r#"return one("moved") && one("item").innerText.includes("The tulip")"#);
+    team.pictures("moved-thread-unread");
+
     team.open(&format!("/c/general/{id}?thread={id}"));
     team.until("the new place", r#"return location.pathname.startsWith("/c/design/") && one("moved")"#);
     team.until("the reply", r#"return message("The tulip", one("thread"))"#);
@@ -38,13 +51,24 @@ fn an_admin_moves_a_thread_and_its_old_link_follows() {
 fn an_open_thread_moves_with_its_draft() {
     let mut team = Team::start();
     let id = with_thread(&mut team);
-    team.open(&format!("/c/general?thread={id}"));
-    team.ada.click_with_mouse("[data-testid=thread] [data-testid=composer][contenteditable]");
-    team.ada.type_keys("Half a thought");
+    open_with_draft(&mut team, &id);
     team.ask("POST", &format!("/v1/messages/{id}/move"), &json!({ "channel": "design" }));
 
     team.until("the new place", r#"return location.pathname.startsWith("/c/design/")"#);
     team.until("the draft", r#"return one("composer", one("thread")).innerText === "Half a thought""#);
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_draft_stays_readable_when_its_thread_moves_out_of_reach() {
+    let mut team = Team::start();
+    let id = team.say("general", "Which cover?");
+    let opened = team.ask("POST", "/v1/conversations", &json!({ "title": "Secret", "members": [] }));
+    open_with_draft(&mut team, &id);
+    team.ask("POST", &format!("/v1/messages/{id}/move"), &json!({ "channel": opened["channel"]["name"] }));
+
+    assert!(text(&mut team.ada, "no-thread").contains("Half a thought"));
+    team.pictures("thread-out-of-reach");
 }
 
 #[test]

@@ -95,3 +95,20 @@ fn the_bar_shows_while_a_conversation_has_bookmarks() {
     team.ada.click(css("[data-testid=confirm] .primary"));
     team.ada.wait_for_no(css(BAR));
 }
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_poll_shows_its_options_in_all_unread_and_in_a_search() {
+    let mut team = Team::start();
+    team.read_and_leave("general");
+    team.post("general", &json!({ "text": "Lunch?", "poll": { "options": ["Ramen", "Tacos"] } }));
+
+    team.go("/unread");
+    team.ada.click(css("[data-testid=poll-option]").showing("Tacos"));
+    wait_for_counts(&mut team, "0,1*");
+    team.pictures("poll-unread");
+
+    team.open("/search?q=tacos");
+    team.ada.wait_for(css(".hits mark").showing("Tacos"));
+    team.pictures("poll-hit");
+}

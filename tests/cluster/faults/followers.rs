@@ -46,7 +46,7 @@ fn message_count(seen: &Seen) -> usize {
 /// Follows until `total` is known, and nothing more has come for a while. A follower that is behind waits longer.
 async fn follow(mut events: Events, total: Arc<OnceLock<usize>>) -> Seen {
     const QUIET: Duration = Duration::from_secs(5);
-    let (mut seen, mut last) = (Seen::new(), Instant::now());
+    let (mut seen, mut last, mut position) = (Seen::new(), Instant::now(), String::new());
     let patience = |seen: &Seen, total: usize| if message_count(seen) < total { WIDE } else { QUIET };
     while total.get().is_none_or(|total| last.elapsed() < patience(&seen, *total)) {
         let Ok(event) = tokio::time::timeout(Duration::from_millis(200), events.next()).await else { continue };
@@ -55,8 +55,9 @@ async fn follow(mut events: Events, total: Arc<OnceLock<usize>>) -> Seen {
         match event.message {
             Some(message) if event.r#type == "message_posted" => {
                 seen.entry(message.channel).or_default().push(message.id);
+                position = event.id;
             }
-            _ => panic!("no message was posted, but {}", event.json),
+            _ => panic!("after {} messages and the event {position} came {}", message_count(&seen), event.json),
         }
     }
     seen

@@ -1,4 +1,4 @@
-//! Reads the changes of a channel's members, topic and privacy, which its history does not show.
+//! Reads the changes of a channel that its history does not show.
 
 use actix_web::http::Method;
 use lockstep_chat::{ChannelName, ReadSystemMessages, SystemChange, SystemMessage, UserName};
@@ -11,7 +11,7 @@ use serde::Serialize;
 use utoipa::ToSchema;
 
 parameters! {
-    /// Lists the changes of a channel's members, topic and privacy, the newest first, in pages.
+    /// Lists the changes of a channel's members, topic and privacy, and the threads that have left it, the newest first, in pages.
     pub(super) struct List {
         /// The channel's name.
         channel: ChannelName,
@@ -28,7 +28,7 @@ struct SystemMessageJson<'a> {
     /// It sorts among the ids of the channel's messages. The system messages of one change share it.
     id: Id,
     at: Instant,
-    /// `members_added`, `members_removed`, `topic_changed` or `made_private`. Ignore the types that you do not know.
+    /// `members_added`, `members_removed`, `topic_changed`, `made_private` or `thread_moved`. Ignore the types that you do not know.
     r#type: &'static str,
     /// The user who made the change. Null for an operator, a directory or a timer.
     user: Option<&'a str>,
@@ -36,6 +36,8 @@ struct SystemMessageJson<'a> {
     members: Vec<&'a str>,
     /// How many further users were added or removed.
     others: u32,
+    /// For `thread_moved`: the former id of the thread's first message.
+    thread: Option<Id>,
 }
 
 impl<'a> From<&'a SystemMessage> for SystemMessageJson<'a> {
@@ -48,10 +50,12 @@ impl<'a> From<&'a SystemMessage> for SystemMessageJson<'a> {
                 SystemChange::MembersRemoved => "members_removed",
                 SystemChange::TopicChanged => "topic_changed",
                 SystemChange::MadePrivate => "made_private",
+                SystemChange::ThreadMoved(_) => "thread_moved",
             },
             user: by.as_ref().map(UserName::as_str),
             members: members.iter().map(UserName::as_str).collect(),
             others: *others,
+            thread: if let SystemChange::ThreadMoved(former) = change { Some(Id(*former)) } else { None },
         }
     }
 }

@@ -66,6 +66,7 @@ impl Endpoint for Move {
             Code::MessageNotFound,
             Code::ChannelNotFound,
             Code::ChannelArchived,
+            Code::ChannelReadOnly,
             Code::AdminNeeded,
             Code::ConfirmationNeeded,
             Code::CannotMove,

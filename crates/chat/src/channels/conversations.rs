@@ -72,7 +72,7 @@ pub struct Conversation {
     pub details: Details,
     /// Filled only for a direct conversation.
     pub members: Vec<UserName>,
-    /// The newest message that is neither a hidden reply nor a moved message.
+    /// The newest message that is not a hidden reply.
     pub newest: Option<Timestamp>,
     /// The last message that the user has read.
     pub read: Option<Timestamp>,

@@ -2,9 +2,8 @@
 
 use super::{Best, LOOKUP_NAMES_MAX, Matches, Window, Words};
 use crate::accounts::attributes::{AccountKind, Profile};
-use crate::accounts::reads::ReadAccounts;
 use crate::accounts::{self, Token};
-use crate::channels;
+use crate::channels::{self, memberships};
 use crate::request::read::{Cost, Read, Reader};
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
@@ -13,7 +12,6 @@ use crate::table::overlay::Overlay;
 use crate::table::stamps::PEOPLE;
 use crate::table::text_rows::TextRows;
 use crate::table::{keys, scan};
-use crate::types::model::PAGE_MAX;
 use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::people::Reach;
 use crate::types::refusal::Refusal;
@@ -78,26 +76,33 @@ pub struct FindUsers {
 /// The handle, and the folded shown name and handle.
 type Names = TextRows<3>;
 
+fn add_row(rows: &mut Names, user: &UserName, folded: Option<[String; 2]>) {
+    if let Some([shown, handle]) = folded {
+        rows.push([user.as_str(), &shown, &handle]);
+    }
+}
+
 impl FindUsers {
-    fn add_names(&self, names: &mut Names, profile: &Profile) {
+    /// The folded shown name and handle, if the filter admits the account.
+    fn folded_names(&self, profile: &Profile) -> Option<[String; 2]> {
         let handle = profile.account.user.as_str();
         let shown = profile.account.display_name.as_ref().map_or(handle, Label::as_str);
-        if self.filter.admits(profile) {
-            names.push([handle, &fold(shown), &fold(handle)]);
-        }
+        self.filter.admits(profile).then(|| [shown, handle].map(fold))
     }
 
-    fn names_of_everybody(&self, store: &Overlay<'_>) -> Result<Names, Failure> {
-        let name = format!("{PEOPLE}\0{:?}", self.filter);
-        memo::recall(store.memo(), (Fact::PeopleNames, name.as_str()), || {
-            let (mut names, mut next) = (Names::default(), Some(None));
-            while let Some(after) = next {
-                let page = ReadAccounts { limit: PAGE_MAX, after }.answer(store, Reader::Unrestricted)?;
-                next =
-                    if page.has_more { page.profiles.last().map(|last| Some(last.account.user.clone())) } else { None };
-                page.profiles.iter().for_each(|profile| self.add_names(&mut names, profile));
+    /// The memo also keeps the names of each account, so after a change only that account is read again.
+    fn names_of_everybody(&self, store: &Overlay<'_>) -> Result<Names> {
+        let filter = format!("{:?}", self.filter);
+        let with_filter = |name: &str| [name, &filter].join("\0");
+        memo::recall(store.memo(), (Fact::PeopleNames, with_filter(PEOPLE).as_str()), || {
+            let mut rows = Names::default();
+            for user in scan::all(store.kv(), &keys::accounts(None), |key, _| keys::name_of(key, 0, UserName::new))? {
+                let read = || Ok(Profile::find(store, &user)?.and_then(|found| self.folded_names(&found.public())));
+                let own: Result<_> =
+                    memo::recall(store.memo(), (Fact::PersonNames, &*with_filter(user.as_str())), read);
+                add_row(&mut rows, &user, own?);
             }
-            Ok(names)
+            Ok(rows)
         })
     }
 
@@ -109,14 +114,13 @@ impl FindUsers {
         Ok(profiles)
     }
 
-    /// `Some` for each of these sorted users who is in the channel of the read. Empty if the read has no channel.
-    fn memberships<'u>(
-        &self,
-        store: &Overlay<'_>,
-        users: impl Iterator<Item = &'u UserName>,
-    ) -> Result<Vec<Option<()>>> {
-        let Some(channel) = &self.channel else { return Ok(Vec::new()) };
-        scan::each_with(store.kv(), &Vec::from_iter(users.map(|user| keys::member(channel, user))), |_, _| Ok(()))
+    /// The handles of the members of the read's channel. Empty if the read has no channel.
+    fn members(&self, store: &Overlay<'_>) -> Result<String> {
+        let Some(channel) = &self.channel else { return Ok(String::new()) };
+        memo::recall(store.memo(), (Fact::MemberHandles, channel), || {
+            let members = memberships::all_members(store, channel)?;
+            Ok(Vec::from_iter(members.iter().map(UserName::as_str)).join(" "))
+        })
     }
 
     /// The people whom the reader may find. `None` for everybody.
@@ -146,17 +150,23 @@ impl Read for FindUsers {
         let known = self.known(store, reader)?;
         let mut named = self.named_profiles(store)?;
         let mut rows = if self.names.is_some() { Names::default() } else { self.names_of_everybody(store)? };
-        named.values().for_each(|profile| self.add_names(&mut rows, profile));
+        for (user, profile) in &named {
+            add_row(&mut rows, user, self.folded_names(profile));
+        }
 
-        let matches = Vec::from_iter(rows.containing(words.longest()).filter_map(|[handle, names @ ..]| {
-            let (rank, user) = (words.rank(&names)?, UserName::new(handle).ok()?);
-            known.as_ref().is_none_or(|known| known.contains(&user)).then_some(((rank, names, handle), user))
-        }));
-        let mut memberships = self.memberships(store, matches.iter().map(|(_, user)| user))?.into_iter();
+        // Both lists are sorted by handle.
+        let members = self.members(store)?;
+        let mut members = members.split(' ').peekable();
         let mut best = Best::of(self.window);
-        for (order, user) in matches {
-            let is_member = memberships.next().flatten().is_some();
-            best.add((!is_member, order), (user, is_member));
+        for [handle, names @ ..] in rows.containing(words.longest()) {
+            if let Some(rank) = words.rank(&names)
+                && let Ok(user) = UserName::new(handle)
+                && known.as_ref().is_none_or(|known| known.contains(&user))
+            {
+                while members.next_if(|member| *member < handle).is_some() {}
+                let is_member = members.peek() == Some(&handle);
+                best.add((!is_member, rank, names, handle), (user, is_member));
+            }
         }
 
         let is_admin = if let Reader::User(Some(user)) = reader { accounts::is_admin(store, user)? } else { false };

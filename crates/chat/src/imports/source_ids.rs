@@ -19,7 +19,7 @@ fn posted_at(notes: &[Note]) -> Option<Timestamp> {
 /// None for a message that was posted in this channel. A moved message was posted under this id in another one.
 pub(crate) fn source_id(kv: &dyn ReadKv, (channel, id): MessageKey<'_>, notes: &[Note]) -> Result<Option<Timestamp>> {
     let Some(posted_at) = posted_at(notes) else { return Ok(None) };
-    if notes::is_moved(notes) {
+    if notes::moved_from(notes).is_some() {
         return Ok(Some(posted_at));
     }
     let known = id_of(&Overlay::new(kv), channel, posted_at)?;

@@ -54,7 +54,7 @@ pub(crate) fn message(
 /// Removes a message without replies. With `may_return`, its import record goes, too.
 fn remove(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>, may_return: bool) -> Result<()> {
     let notes = notes::of(store, channel, id)?;
-    blocks::remove_one(store, id)?;
+    blocks::remove(store, &[id])?;
     messages::remove_records(store, (channel, id))?;
     store.delete(records::changed(channel, id));
     store.delete(records::changed_here(channel, id));

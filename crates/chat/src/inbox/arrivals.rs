@@ -105,8 +105,7 @@ pub(crate) fn edited(
     let call = mentions
         .is_everyone
         .then(|| EveryoneMention { author: context.user.clone(), is_for_active: mentions.is_for_active });
-    // The `@channel` of a moved message was meant for its former channel.
-    let may_call = !channel.is_direct() && !notes::is_moved(&notes) && reply.is_none_or(|(_, is_shown)| is_shown);
+    let may_call = !channel.is_direct() && reply.is_none_or(|(_, is_shown)| is_shown);
     if may_call && call != store.read(&key)? {
         store.set(key, call.as_ref().map(encode));
     }

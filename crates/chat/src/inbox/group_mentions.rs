@@ -46,16 +46,35 @@ pub(crate) fn set(
         }
     }
     if !found.is_empty() && !reach::is_guest(context.store, context.user)? {
-        found.iter().for_each(|group| context.store.put(keys::of_group(group, channel).key(id), Vec::new()));
-        context.store.put(keys::groups_of(id), encode(&Mentioned { author: context.user.clone(), groups: found }));
-
-        // An edit can add a mention to an older message.
-        let last = last_group_mention(channel);
-        if !context.replays(OldRule::NoReadRevisions) && context.store.read::<Timestamp>(&last)? < Some(id) {
-            context.store.put(last, encode(&id));
+        put(context.store, (channel, id), &Mentioned { author: context.user.clone(), groups: found });
+        if !context.replays(OldRule::NoReadRevisions) {
+            raise_last(context.store, (channel, id))?;
         }
     }
     Ok(())
+}
+
+fn put(store: &mut Overlay<'_>, (channel, id): (&ChannelName, Timestamp), mentioned: &Mentioned) {
+    for group in &mentioned.groups {
+        store.put(keys::of_group(group, channel).key(id), Vec::new());
+    }
+    store.put(keys::groups_of(id), encode(mentioned));
+}
+
+/// The record never decreases, although an edit can add a mention to an older message.
+fn raise_last(store: &mut Overlay<'_>, (channel, id): (&ChannelName, Timestamp)) -> Result<()> {
+    let last = last_group_mention(channel);
+    if store.read::<Timestamp>(&last)? < Some(id) {
+        store.put(last, encode(&id));
+    }
+    Ok(())
+}
+
+/// Gives a moved message the mentions that it had under the id `from`.
+pub(super) fn copy(store: &mut Overlay<'_>, from: Timestamp, to: (&ChannelName, Timestamp)) -> Result<()> {
+    let Some(mentioned) = store.read(&keys::groups_of(from))? else { return Ok(()) };
+    put(store, to, &mentioned);
+    raise_last(store, to)
 }
 
 pub(super) fn remove(store: &mut Overlay<'_>, (channel, id): (&ChannelName, Timestamp)) -> Result<()> {

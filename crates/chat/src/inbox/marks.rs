@@ -12,7 +12,6 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum Pending {
     /// An edit added it at this time. The user may have seen only the earlier text, so no position covers it.
-    /// The unread mention in a moved message has this form, too.
     Edit(Timestamp),
     /// It is in a hidden reply from before cluster version 10, whose thread the user does not follow.
     OldReply,

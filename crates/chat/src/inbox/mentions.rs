@@ -69,9 +69,6 @@ pub fn mentioned(text: &str) -> Vec<UserName> {
 /// The value of a record that `Stored::Keyword` stands for.
 pub(super) const KEYWORD: [u8; 1] = [2];
 
-/// The same for `Stored::Seen`.
-pub(super) const SEEN: [u8; 1] = [3];
-
 /// The record of a mention.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Stored {
@@ -80,8 +77,6 @@ pub(super) enum Stored {
     Current,
     /// The text has one of the user's keywords. An edit neither adds nor removes this record.
     Keyword,
-    /// The message has moved. It is listed among the past mentions, and is new only while it has a pending mention.
-    Seen,
 }
 
 pub(super) fn stored(store: &Overlay<'_>, user: &UserName, (channel, id): MessageKey<'_>) -> Result<Option<Stored>> {
@@ -89,7 +84,6 @@ pub(super) fn stored(store: &Overlay<'_>, user: &UserName, (channel, id): Messag
     Ok(record.map(|record| match record[..] {
         [] => Stored::Old,
         _ if record == KEYWORD => Stored::Keyword,
-        _ if record == SEEN => Stored::Seen,
         _ => Stored::Current,
     }))
 }
@@ -237,9 +231,8 @@ pub(crate) fn count_unread(
     after: Option<Timestamp>,
 ) -> Result<u32> {
     let range = keys::mentions(user, channel, &between(after, None));
-    let mention = |key: &[u8], record: &[u8]| Ok((record != SEEN).then_some((keys::id_of(key)?, record.is_empty())));
-    let all = scan::take(kv, &range, (EXAMINED_MAX, Direction::Forward), mention)?;
-    let mut all = Vec::from_iter(all.into_iter().flatten());
+    let mention = |key: &[u8], record: &[u8]| Ok((keys::id_of(key)?, record.is_empty()));
+    let mut all = scan::take(kv, &range, (EXAMINED_MAX, Direction::Forward), mention)?;
 
     // The record of a mention from before cluster version 10 stays when its message is deleted, or expires.
     if all.iter().any(|(_, is_old)| *is_old) {

@@ -1,76 +1,31 @@
-//! Gives a moved thread the inbox records of its former place, so that it is new for exactly those for whom it was new.
+//! Gives a moved thread the inbox records of its former place.
+//!
+//! The read position of the former channel stays behind, so the messages are unread in the new one. Positions in the
+//! thread, mentions and marks move along. A mention by name that its user has seen is marked as done.
 
 use super::follows::{self, Follow};
-use super::marks::{self, Pending};
-use super::mentions::{self, SEEN, Stored};
-use super::rules::{Reason, Standing};
-use super::{group_mentions, keys, reminders};
-use crate::channels::{conversations, memberships};
-use crate::groups;
+use super::rules::Standing;
+use super::{group_mentions, keys, marks, mentions, reminders};
 use crate::table::keys::{mention, mentioned_by, name_of, under};
 use crate::table::kv::Result;
-use crate::table::notes;
 use crate::table::overlay::{Overlay, decode, encode};
 use crate::types::model::MessageKey;
 use crate::types::names::UserName;
-use crate::types::notes::Note;
 use crate::types::time::Timestamp;
-use std::collections::BTreeSet;
-
-/// The members of the groups that a message mentions, and those of its channel if it has `@channel`.
-pub(crate) fn called_together(store: &Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<BTreeSet<UserName>> {
-    let mut users = BTreeSet::new();
-    for group in group_mentions::named_by(store, id)? {
-        users.extend(groups::all_members(store, &group)?);
-    }
-    if store.has(&keys::for_all(channel).key(id))? {
-        users.extend(memberships::all_members(store, channel)?);
-    }
-    Ok(users)
-}
 
 /// Runs while the message and its thread's followers are still at `from`.
-pub(crate) fn copy_mentions(
-    store: &mut Overlay<'_>,
-    from: MessageKey<'_>,
-    to: MessageKey<'_>,
-    own: &[Note],
-) -> Result<()> {
-    let is_hidden = notes::thread(own).is_some_and(|(_, is_shown)| !is_shown);
-    let mut named = mentions::named_by(store, from)?.unwrap_or_default();
-    let mut without_position = called_together(store, from)?;
-
-    // The position in the thread moves along, and goes on to cover the mentions in hidden replies.
-    for user in &named {
-        if is_hidden {
-            store.copy(&mention(user, from.0, from.1), mention(user, to.0, to.1))?;
-            without_position.remove(user);
-        } else {
-            if mentions::stored(store, user, from)? == Some(Stored::Current) {
-                store.put(mention(user, to.0, to.1), SEEN.to_vec());
-            }
-            without_position.insert(user.clone());
-        }
-    }
-
-    // The position in the former channel stays behind, so each other mention that is still new becomes a pending one.
-    let known = BTreeSet::from_iter(named.clone());
-    for user in without_position {
-        let item = Standing::of(store, &user, from.0.clone())?.item(from.1)?;
-        if item.is_some_and(|item| matches!(item.reason, Reason::Mention | Reason::Keyword | Reason::Everyone))
-            && conversations::may_see(store, from.0, &user)?
-        {
-            marks::set_pending(store, &user, to.1, Some(Pending::Edit(notes::posted_at(from.1, own))))?;
-            if !known.contains(&user) {
-                named.push(user);
-            }
-        }
-    }
-
-    if !named.is_empty() {
+pub(crate) fn copy_mentions(store: &mut Overlay<'_>, from: MessageKey<'_>, to: MessageKey<'_>) -> Result<()> {
+    if let Some(named) = mentions::named_by(store, from)? {
         store.put(mentioned_by(to.0, to.1), encode(&named));
+        for user in &named {
+            store.copy(&mention(user, from.0, from.1), mention(user, to.0, to.1))?;
+            if Standing::of(store, user, from.0.clone())?.item(from.1)?.is_none() {
+                marks::set_done(store, user, to.1, true)?;
+            }
+        }
     }
-    Ok(())
+    store.copy(&keys::for_all(from.0).key(from.1), keys::for_all(to.0).key(to.1))?;
+    group_mentions::copy(store, from.1, to)
 }
 
 /// Moves the marks of all users, and the timers of their reminders.

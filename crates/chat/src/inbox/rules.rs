@@ -56,7 +56,7 @@ impl Item {
         }
         // A move must not cause a second notification.
         let own = notes::of(store, &self.channel, self.id)?;
-        Ok(if notes::is_moved(&own) { notes::posted_at(self.id, &own) } else { self.id })
+        Ok(if notes::moved_from(&own).is_some() { notes::posted_at(self.id, &own) } else { self.id })
     }
 
     /// Whether `@here` is the only reason.
@@ -175,7 +175,7 @@ impl<'a> Standing<'a> {
         let is_mention = match stored {
             Some(Stored::Current) => true,
             Some(Stored::Old) => is_pending || !is_passed,
-            Some(Stored::Keyword | Stored::Seen) | None => false,
+            Some(Stored::Keyword) | None => false,
         } || group_mentions::reaches(store, user, id)?;
         if is_mention || choice.level == Level::Mute || id <= choice.unmuted_at {
             return Ok(is_mention.then_some(Reason::Mention));
@@ -203,10 +203,10 @@ impl<'a> Standing<'a> {
         })
     }
 
-    /// Whether another user wrote the message here, in contrast to an import or a move.
+    /// Whether another user wrote the message here, in contrast to an import.
     fn is_foreign_post(&self, id: Timestamp, notes: &[Note]) -> Result<bool> {
         let Some(block) = blocks::find_block(self.store, id)? else { return Ok(false) };
         let is_imported = self.store.has(&imported(&self.channel, notes::posted_at(id, notes)))?;
-        Ok(!is_imported && !notes::is_moved(notes) && blocks::read_at(self.store, &block, id)?.user != *self.user)
+        Ok(!is_imported && blocks::read_at(self.store, &block, id)?.user != *self.user)
     }
 }

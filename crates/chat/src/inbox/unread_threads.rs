@@ -44,7 +44,6 @@ pub struct UnreadThreads {
 }
 
 /// Leaves out muted conversations, and replies that are the user's own, done, deleted or imported.
-/// A moved reply is unread only for the followers of its thread.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadUnreadThreads {
     pub user: UserName,
@@ -55,11 +54,9 @@ fn unread_in(store: &Overlay<'_>, user: &UserName, channel: &ChannelName, id: Ti
     let notes = notes::of(store, channel, id)?;
     let Some((thread, _)) = notes::thread(&notes) else { return Ok(None) };
 
-    let follow = follows::of(store, user, thread)?;
     let is_unread = !notes::is_deleted(&notes)
-        && (!notes::is_moved(&notes) || follow.new_after().is_some_and(|after| id > after))
         && follows::is_foreign_reply(store, user, (channel, thread), id)?
-        && !follow.covers(id)
+        && !follows::of(store, user, thread)?.covers(id)
         && !marks::is_done(store, user, id)?;
     Ok(is_unread.then_some(thread))
 }

@@ -2,6 +2,7 @@
 
 pub mod answers;
 pub mod conditions;
+pub mod deleted_runs;
 pub(crate) mod extras;
 pub mod forwards;
 pub(crate) mod grant;
@@ -101,7 +102,7 @@ pub(crate) fn with_notes(store: &Overlay<'_>, mut page: MessagePage, mut known: 
 pub(crate) fn remove_records(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<()> {
     let mut notes = notes::of(store, channel, id)?;
     let thread = notes::thread(&notes).map(|(thread, _)| thread);
-    if notes::is_moved(&notes) {
+    if notes::moved_from(&notes).is_some() {
         store.delete(keys::moved_by_time(channel, notes::posted_at(id, &notes), id));
     }
     previews::remove(store, id, &mut notes);
@@ -135,7 +136,7 @@ pub(crate) fn remove_records(store: &mut Overlay<'_>, (channel, id): MessageKey<
 /// Runs after replies were removed. The placeholder of an expired first message goes with its last reply.
 pub(crate) fn remove_unused_placeholder(store: &mut Overlay<'_>, thread: MessageKey<'_>) -> Result<()> {
     if expired::is_placeholder(store, thread)? && threads::newest_reply(store, thread)?.is_none() {
-        blocks::remove_one(store, thread.1)?;
+        blocks::remove(store, &[thread.1])?;
         remove_records(store, thread)?;
     }
     Ok(())

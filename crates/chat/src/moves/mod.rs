@@ -2,7 +2,7 @@
 //!
 //! - The messages get new, consecutive ids. So a program that catches up by id misses none of them.
 //! - Each message keeps its author and its time of posting, from which the new channel's retention counts.
-//! - A move notifies nobody, and does not make the new channel unread. A new item of an inbox stays new (`inbox/moves.rs`).
+//! - The messages are unread in the new channel (`inbox/moves.rs`), but they notify nobody.
 //! - A former id leads to the new one, for those who may read the new channel (`Reader::require_message`).
 //!
 //! `rules.rs` decides whether a thread may move.
@@ -52,7 +52,7 @@ impl Moving {
 pub struct MoveThread {
     pub id: Timestamp,
     pub channel: ChannelName,
-    /// An admin accepts that the messages of other people get new readers.
+    /// An admin accepts that the move changes who can read the messages of other people.
     pub is_confirmed: bool,
 }
 
@@ -96,7 +96,7 @@ impl Operation for MoveThread {
         let places = || thread.iter().zip((first.0..).map(|id| (&self.channel, Timestamp(id))));
 
         for (one, to) in places() {
-            inbox_moves::copy_mentions(context.store, one.key(), to, &one.notes)?;
+            inbox_moves::copy_mentions(context.store, one.key(), to)?;
         }
         let replies = thread.iter().filter_map(|one| Some((one.message.id, notes::thread(&one.notes)?.1))).collect();
         MovingThread { from: (&source, self.id), to: (&self.channel, first), replies }.move_followers(context.store)?;
@@ -106,6 +106,7 @@ impl Operation for MoveThread {
             remove(context.store, one, to.1)?;
             context.messages.add_moved(&self.channel, to.1, &one.message);
         }
+        blocks::remove(context.store, &Vec::from_iter(thread.iter().map(|one| one.message.id)))?;
 
         if has_words_of_others {
             audit::add(context, AccountChange::Channel { channel: source.clone(), act: ChannelAct::ThreadMoved })?;
@@ -156,17 +157,14 @@ fn copy(store: &mut Overlay<'_>, one: &Moving, to: MessageKey<'_>, first: Timest
     inbox_moves::move_marks(store, from.1, id)
 }
 
-/// Removes a message from its former place. Its files belong to the new message already.
+/// Removes the records of a message at its former place. Its files belong to the new message already.
 fn remove(store: &mut Overlay<'_>, one: &Moving, new_id: Timestamp) -> Result<()> {
     let (channel, id) = one.key();
     let without_files = one.notes.iter().filter(|note| !matches!(note, Note::Files(_)));
     notes::put(store, channel, id, without_files.cloned().collect());
 
-    blocks::remove_one(store, id)?;
     messages::remove_records(store, (channel, id))?;
-    let former =
-        one.notes.iter().find_map(|note| if let Note::MovedFrom(former) = note { Some(*former) } else { None });
-    blocks::record_move(store, former, id, new_id)
+    blocks::record_move(store, notes::moved_from(&one.notes), id, new_id)
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 
 use super::{MoveThread, Moving};
 use crate::channels::conversations;
-use crate::inbox::moves as inbox_moves;
+use crate::inbox::mentions;
 use crate::messages::forwards;
 use crate::request::policy::require_no_guest;
 use crate::request::reach::{self, Reader};
@@ -121,28 +121,34 @@ fn read_thread(store: &Overlay<'_>, channel: &ChannelName, first: Timestamp) -> 
     let replies = threads::reply_ids(store, (channel, first), MOVED_REPLIES_MAX + 1)?;
     require(replies.len() <= MOVED_REPLIES_MAX, MoveRefusal::TooLarge.into())?;
 
+    let ids = Vec::from_iter(std::iter::once(first).chain(replies));
     let (mut thread, mut bytes) = (Vec::new(), 0);
-    for id in std::iter::once(first).chain(replies) {
+    while let rest @ [id, ..] = &ids[thread.len()..] {
         // A reply of this same entry has no block yet. The move aborts, and the gateway's next try finds the reply.
-        let block = blocks::find_block(store, id)?.ok_or(Refusal::MessageNotFound(id))?;
-        let one = Moving { message: blocks::read_at(store, &block, id)?, notes: notes::of(store, channel, id)? };
+        let block = blocks::find_block(store, *id)?.ok_or(Refusal::MessageNotFound(*id))?;
+        for message in blocks::read_leading(store, &block, rest)? {
+            let one = Moving { notes: notes::of(store, channel, message.id)?, message };
+            require_finished(&one.notes)?;
 
-        let is_in_call = notes::call(&one.notes).is_some_and(|call| call.ended_at.is_none());
-        require(notes::alert(&one.notes).is_none(), MoveRefusal::Alert.into())?;
-        require(!is_in_call && notes::growing(&one.notes).is_none(), MoveRefusal::Unfinished.into())?;
-
-        bytes += size_of_message(store, &one)?;
-        require(bytes <= BYTES_MAX, MoveRefusal::TooLarge.into())?;
-        thread.push(one);
+            bytes += size_of_message(store, &one)?;
+            require(bytes <= BYTES_MAX, MoveRefusal::TooLarge.into())?;
+            thread.push(one);
+        }
     }
     Ok(thread)
+}
+
+fn require_finished(own: &[Note]) -> Result<(), Failure> {
+    let is_in_call = notes::call(own).is_some_and(|call| call.ended_at.is_none());
+    require(notes::alert(own).is_none(), MoveRefusal::Alert.into())?;
+    require(!is_in_call && notes::growing(own).is_none(), MoveRefusal::Unfinished.into())
 }
 
 fn size_of_message(store: &Overlay<'_>, one: &Moving) -> Result<usize> {
     let (channel, id) = one.key();
     let mut people = stars::current(store, channel, id)?.count() as usize;
     people += notes::poll(&one.notes).map_or(0, |poll| poll.voters as usize);
-    people += inbox_moves::called_together(store, one.key())?.len();
+    people += mentions::named_by(store, one.key())?.map_or(0, |named| named.len());
 
     let mut bytes = one.message.text.as_str().len() + PERSON_BYTES * people;
     for note in &one.notes {

@@ -162,7 +162,7 @@ fn no_record_stays_under_a_former_id_but_the_way_to_the_new_one() {
 }
 
 #[test]
-fn a_moved_thread_is_new_for_exactly_those_for_whom_it_was_new() {
+fn mentions_and_replies_that_were_seen_do_not_return_to_the_inbox() {
     let mut cluster = with_plans();
     let id = cluster.posts_text("ada", "@bob @eve Which cover?");
     let read = cluster.replies("ada", id, "The tulip?");
@@ -170,7 +170,6 @@ fn a_moved_thread_is_new_for_exactly_those_for_whom_it_was_new() {
     cluster.reads_general("bob", id);
     cluster.by("bob", MarkThreadRead { thread: id, id: read }).expect("read");
     cluster.by("eve", FollowThread { thread: id, is_followed: false }).expect("unfollowed");
-    cluster.by("eve", SetLevel { channel: channel("plans"), level: Level::All }).expect("chosen");
 
     let first = cluster.moves(id, "plans");
     assert_eq!(cluster.new_for("bob"), [(after(first, 2), Reason::Reply)]);
@@ -182,42 +181,55 @@ fn a_moved_thread_is_new_for_exactly_those_for_whom_it_was_new() {
 }
 
 #[test]
-fn an_unread_mention_of_a_group_follows_for_its_members() {
-    let mut cluster = with_plans();
-    cluster.by("ada", add_group("ops")).expect("added");
-    cluster.by("ada", change_group("ops", GroupChange::Join(vec![user("bob"), user("eve")]))).expect("filled");
-    let id = cluster.posts_text("ada", "@ops Which cover?");
-    cluster.reads_general("bob", id);
+fn each_kind_of_mention_follows_outlasts_an_edit_and_ends_when_the_new_channel_is_read() {
+    for (name, reason) in [("eve", Reason::Mention), ("ops", Reason::Mention), ("channel", Reason::Everyone)] {
+        let mut cluster = with_plans();
+        cluster.by("ada", add_group("ops")).expect("added");
+        cluster.by("ada", change_group("ops", GroupChange::Join(vec![user("eve")]))).expect("filled");
+        let id = cluster.posts_text("ada", &format!("@{name} The door is locked"));
 
-    let first = cluster.moves(id, "plans");
-    assert_eq!([cluster.new_for("bob"), cluster.new_for("eve")], [vec![], vec![(first, Reason::Mention)]]);
+        let first = cluster.moves(id, "plans");
+        cluster.edits("ada", first, &format!("@{name} The door is locked."));
+        assert_eq!(cluster.new_for("eve"), [(first, reason)], "{name}");
+
+        cluster.by("eve", MarkRead { channel: channel("plans"), id: first }).expect("read");
+        assert_eq!(cluster.new_for("eve"), [], "{name}");
+    }
 }
 
 #[test]
-fn an_unread_call_of_the_channel_follows_and_an_edit_does_not_repeat_it() {
+fn a_moved_thread_is_unread_in_the_new_channel_and_leaves_a_system_message() {
     let mut cluster = with_plans();
-    let id = cluster.posts_text("ada", "@channel The door is locked");
-    cluster.reads_general("bob", id);
-
-    let first = cluster.moves(id, "plans");
-    assert_eq!([cluster.new_for("bob"), cluster.new_for("eve")], [vec![], vec![(first, Reason::Mention)]]);
-    cluster.edits("ada", first, "@channel The door is locked.");
-    assert_eq!(cluster.new_for("bob"), []);
-}
-
-#[test]
-fn a_move_does_not_make_the_other_channel_unread() {
-    let mut cluster = with_plans();
-    let last = cluster.posts_to("eve", &channel("plans"), Vec::new());
     let id = cluster.posts_text("ada", "Which cover?");
     cluster.replies("eve", id, "The tulip");
-    cluster.posts_to("eve", &channel("general"), vec![PostPart::Reply { to: id, is_shown: true }]);
-    cluster.moves(id, "plans");
+    let first = cluster.moves(id, "plans");
 
     let joined = cluster.read("bob", ReadJoined { user: user("bob") }).expect("a list");
     let plans = joined.iter().find(|one| one.conversation.channel.name == channel("plans")).expect("joined");
-    assert_eq!(plans.conversation.newest, Some(last));
-    assert_eq!(cluster.read("bob", ReadUnreadThreads { user: user("bob") }).map(|found| found.threads), Ok(Vec::new()));
+    assert_eq!(plans.conversation.newest, Some(first));
+    let unread = cluster.read("bob", ReadUnreadThreads { user: user("bob") }).expect("a list").threads;
+    assert_eq!(Vec::from_iter(unread.iter().map(|one| (one.thread, one.count))), [(first, 1)]);
+
+    let read = ReadSystemMessages { channel: channel("general"), limit: 1, before: None };
+    assert_eq!(cluster.read("bob", read).expect("a page").messages[0].change, SystemChange::ThreadMoved(id));
+}
+
+#[test]
+fn the_messages_that_share_a_block_with_a_thread_stay() {
+    let mut cluster = with_plans();
+    let id = cluster.posts_text("ada", "Count");
+    let post = |number: usize| {
+        let with = Vec::from_iter((!number.is_multiple_of(3)).then_some(PostPart::Reply { to: id, is_shown: false }));
+        Request::claimed("ada", rich_post("general", &format!("{number:>30}"), with))
+    };
+    cluster.run(cluster.at + 10, (0..300).map(post).collect());
+    cluster.at += 4_000;
+
+    cluster.moves(id, "plans");
+    let numbers =
+        |name| Vec::from_iter(cluster.all_in(name).iter().filter_map(|(.., text)| text.trim().parse::<usize>().ok()));
+    let (stayed, moved): (Vec<usize>, Vec<usize>) = (0..300).partition(|number: &usize| number.is_multiple_of(3));
+    assert_eq!([numbers("general"), numbers("plans")], [stayed, moved]);
 }
 
 #[test]

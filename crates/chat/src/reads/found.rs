@@ -46,6 +46,7 @@ use crate::lifecycle::reads::DeletedChannel;
 use crate::mail::invitees::Invitee;
 use crate::mail::links::LinkMail;
 use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
+use crate::messages::deleted_runs::DeletedRun;
 use crate::messages::{forwards, history};
 use crate::notifications::audience::Audience;
 use crate::notifications::news::News;
@@ -271,6 +272,7 @@ found! {
     Reacted(Box<Self>, BTreeMap<Timestamp, Timestamp>),
     SystemMessages(SystemMessagePage) as plain,
     Additions(Vec<Addition>) as plain,
+    DeletedRun(DeletedRun) as plain,
 }
 
 impl From<Box<Visibility>> for Found {

@@ -54,6 +54,7 @@ pub use crate::mail::addresses::{ReadAddressOwner, ReadAddresses};
 pub use crate::mail::invitees::ReadInvitee;
 pub use crate::mail::links::{ReadLanguage, ReadLinkMails};
 pub use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
+pub use crate::messages::deleted_runs::{DeletedRun, ReadDeletedRun};
 pub use crate::messages::reads::*;
 pub use crate::notifications::audience::{Audience, GROUPS_MAX, ReadAudience, RecipientGroup};
 pub use crate::notifications::news::{Excerpt, Missed, News, ReadNews};
@@ -369,6 +370,7 @@ reads! {
     AuditOf(ReadAuditOf) since 14 unsimulated,
     SystemMessages(ReadSystemMessages) since 14 unsimulated,
     Additions(ReadAdditions) since 14 unsimulated,
+    DeletedRun(ReadDeletedRun) since 14 unsimulated,
 }
 
 impl Query {
@@ -381,6 +383,7 @@ impl Query {
             | Self::Stars(ReadStars { channel, .. })
             | Self::Channel(ReadChannel { channel })
             | Self::Bookmarks(ReadBookmarks { channel })
+            | Self::DeletedRun(ReadDeletedRun { channel, .. })
             | Self::SystemMessages(ReadSystemMessages { channel, .. })
             | Self::Members(ReadMembers { channel, .. })
             | Self::CallToJoin(ReadCallToJoin { channel })

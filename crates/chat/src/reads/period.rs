@@ -11,7 +11,7 @@ use crate::request::read::Reader;
 use crate::search::reads::ReadSearch;
 use crate::table::failure::Failure;
 use crate::table::kv::{Direction, Result, Table};
-use crate::table::memo::{self, Fact};
+use crate::table::memo::Fact;
 use crate::table::overlay::Overlay;
 use crate::table::scan::stop_if;
 use crate::table::{blocks, keys, notes};
@@ -29,6 +29,7 @@ const ROUNDS_MAX: usize = 10;
 const SKIPPED_MAX: usize = 20_000;
 /// The memo lets a scan begin within this many imported messages of its first hit.
 const STEP: usize = 128;
+const ALL: Page = Page { limit: 0, before: None, after: None, ascending: false };
 
 /// The messages that a query has kept so far.
 #[derive(Default)]
@@ -70,10 +71,16 @@ pub(crate) fn find(store: &Overlay<'_>, reader: Reader<'_>, period: Period, quer
     }
     let channel = query.channel().map(|name| channels::require_visible(store, reader, name)).transpose()?;
     let mut kept = Kept::default();
-    for _ in 0..ROUNDS_MAX {
-        if let Some(channel) = &channel {
-            rest = skip_late(store, &channel.name, period, rest)?;
-            rest = skip_early(store, &channel.name, period, rest)?;
+    let mut known_spans = None;
+    for round in 0..ROUNDS_MAX {
+        if let Some(channel) = &channel
+            && (round > 0 || period.before.is_some())
+        {
+            let spans = match &mut known_spans {
+                Some(spans) => spans,
+                unknown @ None => unknown.insert(spans(store, &channel.name)?),
+            };
+            rest = skip_early(spans, period, skip_late(store, &channel.name, spans, period, rest)?);
         }
         if let Some(page) = query.page_mut() {
             // One more message tells whether another page follows.
@@ -100,66 +107,80 @@ pub(crate) fn find(store: &Overlay<'_>, reader: Reader<'_>, period: Period, quer
 /// `STEP` consecutive ones among the messages with a `Note::PostedAt`.
 #[derive(Serialize, Deserialize)]
 struct Span {
+    /// They begin right after those of the next lower span.
     ids: RangeInclusive<Timestamp>,
     times: RangeInclusive<Timestamp>,
+    /// Whether no other message lies within `ids`. The memo may keep `false` after such a message has gone.
+    is_dense: bool,
 }
 
 /// The highest ids come first. Fewer than `STEP` messages with the lowest ids are in no span.
 fn spans(store: &Overlay<'_>, channel: &ChannelName) -> Result<Vec<Span>> {
-    memo::recall(store.memo(), (Fact::PostingSpans, channel), || {
-        let (mut spans, mut open) = (Vec::new(), Vec::new());
-        let all = keys::all_notes(channel, &Page { limit: 0, before: None, after: None, ascending: false });
-        store.kv().scan(Table::Store, &all, Direction::Forward, &mut |key, value| {
-            let Some(posted_at) = notes::stored_posting_time(value) else { return Ok(ControlFlow::Continue(())) };
-            let id = keys::id_of(key)?;
-            open.push((id, posted_at));
-            if let Some([(highest, _), ..]) = open.as_array::<STEP>() {
-                let times = || open.iter().map(|(_, time)| *time);
-                let times = times().fold(posted_at, Ord::min)..=times().fold(posted_at, Ord::max);
-                spans.push(Span { ids: id..=*highest, times });
-                open.clear();
-            }
-            Ok(ControlFlow::Continue(()))
+    if let Some(known) = store.memo().and_then(|memo| memo.get(Fact::PostingSpans, channel.as_str(), &[])) {
+        return Ok(known);
+    }
+
+    let mut spans = read_spans(store, channel)?;
+    for Span { ids, is_dense, .. } in &mut spans {
+        let after = ids.start().0.checked_sub(1).map(Timestamp);
+        let within = Page { after, before: ids.end().0.checked_add(1).map(Timestamp), ..ALL };
+        let mut count = 0;
+        blocks::walk(store.kv(), channel, &within, &mut |_, _| {
+            count += 1;
+            stop_if(count > STEP)
         })?;
-        Ok(spans)
-    })
+        *is_dense = count == STEP;
+    }
+    if let Some(memo) = store.memo() {
+        memo.put(Fact::PostingSpans, channel.as_str(), &spans);
+    }
+    Ok(spans)
 }
 
-/// Moves the start of a page past spans that are too early for the period. It only counts their messages, because one
-/// without a note would be too many, and may belong to the period.
-fn skip_early(store: &Overlay<'_>, channel: &ChannelName, period: Period, page: Page) -> Result<Page> {
-    let (Some(after), Some(start)) = (period.after, if page.ascending { page.after } else { page.before }) else {
-        return Ok(page);
-    };
-    let mut spans = spans(store, channel)?;
-    if page.ascending {
-        spans.reverse();
-    }
-    let ahead = spans.iter().skip_while(|span| !span.ids.contains(&start));
-    let mut early = ahead.take_while(|span| *span.times.end() <= after).map(|span| &span.ids).peekable();
-    let Some(first) = early.peek() else { return Ok(page) };
-
-    let edge = if page.ascending { first.start().0.saturating_sub(1) } else { first.end().0.saturating_add(1) };
-    let (mut rest, mut count) = (page, 0_usize);
-    blocks::walk(store.kv(), channel, &page.beyond(Timestamp(edge)), &mut |(id, ..), _| {
-        count += 1;
-        if count.is_multiple_of(STEP) {
-            stop_if(early.next().is_none_or(|ids| id != *if page.ascending { ids.end() } else { ids.start() }))?;
-            rest = page.beyond(id);
+fn read_spans(store: &Overlay<'_>, channel: &ChannelName) -> Result<Vec<Span>> {
+    let (mut spans, mut open) = (Vec::<Span>::new(), Vec::new());
+    store.kv().scan(Table::Store, &keys::all_notes(channel, &ALL), Direction::Forward, &mut |key, value| {
+        let Some(posted_at) = notes::stored_posting_time(value) else { return Ok(ControlFlow::Continue(())) };
+        let id = keys::id_of(key)?;
+        open.push((id, posted_at));
+        if let Some([(highest, _), ..]) = open.as_array::<STEP>() {
+            if let Some(higher) = spans.last_mut() {
+                higher.ids = Timestamp(highest.0 + 1)..=*higher.ids.end();
+            }
+            let times = || open.iter().map(|(_, time)| *time);
+            let times = times().fold(posted_at, Ord::min)..=times().fold(posted_at, Ord::max);
+            spans.push(Span { ids: id..=*highest, times, is_dense: false });
+            open.clear();
         }
-        ControlFlow::Continue(())
+        Ok(ControlFlow::Continue(()))
     })?;
-    Ok(rest)
+    Ok(spans)
+}
+
+/// Moves the start of a page past spans that are too early for the period. A message without a note may belong to the
+/// period, so only dense spans are skipped.
+fn skip_early(spans: &[Span], period: Period, page: Page) -> Page {
+    let (Some(after), Some(start)) = (period.after, if page.ascending { page.after } else { page.before }) else {
+        return page;
+    };
+    let Some(place) = spans.iter().position(|span| span.ids.contains(&start)) else { return page };
+
+    let is_early = |span: &&Span| span.is_dense && *span.times.end() <= after;
+    let last = match page.ascending {
+        true => spans[..=place].iter().rev().take_while(is_early).last().map(|span| span.ids.end()),
+        false => spans[place..].iter().take_while(is_early).last().map(|span| span.ids.start()),
+    };
+    last.map_or(page, |last| page.beyond(*last))
 }
 
 /// Moves the start of a page past messages that are too late for the period. Reads only notes, not messages.
-fn skip_late(store: &Overlay<'_>, channel: &ChannelName, period: Period, page: Page) -> Result<Page> {
+fn skip_late(store: &Overlay<'_>, channel: &ChannelName, spans: &[Span], period: Period, page: Page) -> Result<Page> {
     let Some(last_early) = period.before.map(|before| Timestamp(before.0.saturating_sub(1))) else { return Ok(page) };
     if page.ascending && page.after < Some(last_early) {
         return Ok(page);
     }
 
-    let late_spans = spans(store, channel)?.into_iter().take_while(|span| *span.times.start() > last_early);
+    let late_spans = spans.iter().take_while(|span| *span.times.start() > last_early);
     let before = late_spans.map(|span| *span.ids.start()).chain(page.before).min();
     let late = Page { before, after: page.after.max(Some(last_early)), ..page };
     let (mut scanned, mut next) = (0, None);

@@ -3,6 +3,7 @@
 use super::{CHANGED_PAGE_BYTES_MAX, ConditionalPage, PageHash, PageQuery, ReadPageUnlessKnown};
 use crate::table::kv::{Assisted, Direction, KeyRange, ReadKv, Result, Table, Visit};
 use crate::table::memo::{self, Memo, Stamps};
+use crate::table::stamps::{PEOPLE, Part};
 use crate::testing::prelude::*;
 use std::cell::Cell;
 use std::sync::Arc;
@@ -320,7 +321,36 @@ fn a_search_among_stars_looks_up_only_its_page() {
 }
 
 #[test]
-fn a_rare_user_of_the_audit_trail_is_found_without_reading_other_entries() {
+fn a_repeated_search_among_imported_stars_looks_up_only_its_page() {
+    let (period, resume) = (Period::default(), Box::default());
+    let read = FindMessages { terms: vec![Term::HasStar], period, ids: period, limit: 2, resume };
+    let (hits, _) = repeated_at_ten_times("ada", read, |cluster, count| {
+        cluster.at += 1_000;
+        for number in 0..count {
+            let with = vec![PostPart::PostedAt(Timestamp((count - number) as u64))];
+            let posted = cluster.by("bob", rich_post("general", &number.to_string(), with)).expect("posted");
+            cluster.by("eve", Star { id: posted.message().expect("a message").id }).expect("starred");
+        }
+    });
+    assert_eq!(texts(&hits.page), ["0", "1"]);
+}
+
+#[test]
+fn the_stars_of_a_user_are_read_only_in_the_channels_of_the_page() {
+    let read = ReadStarsOf { user: user("bob"), page: page(2) };
+    let (list, _) = repeated_at_ten_times("bob", read, |cluster, count| {
+        for number in 0..count {
+            let name = format!("c{number}");
+            cluster.by("bob", create(&name)).expect("created");
+            let posted = cluster.by("bob", rich_post(&name, &name, Vec::new())).expect("posted");
+            cluster.by("bob", Star { id: posted.message().expect("a message").id }).expect("starred");
+        }
+    });
+    assert_eq!((texts(&list), list.has_more), (vec!["c299", "c298"], true));
+}
+
+#[test]
+fn a_rare_user_of_the_audit_log_is_found_without_reading_other_entries() {
     let page = ReadAudit { limit: 9, before: None };
     let read = ReadAuditOf { user: Some(user("p7")), types: vec!["user_added".into()], page };
     let (found, work) = repeated_at_ten_times("ada", read, |cluster, count| {
@@ -368,4 +398,57 @@ fn a_page_after_a_date_skips_the_earlier_messages_of_an_import_but_no_post_among
         let found = cluster.read("ada", During { period, read: history }).expect("a page");
         assert_eq!((texts(&found), found.has_more), (expected.to_vec(), false));
     }
+}
+
+#[test]
+fn a_repeated_page_after_a_date_does_not_read_the_earlier_messages_of_an_import() {
+    let period = Period { before: None, after: Some(Timestamp(2_000)) };
+    let read = During { period, read: ReadHistory { channel: channel("general"), page: page(9) } };
+    let (found, work) = repeated_at_ten_times("ada", read, |cluster, count| {
+        cluster.at += 10_000;
+        for at in (0..=384 + 4 * count as u64).map(|number| Timestamp(2_001 - number)) {
+            cluster.by("bob", rich_post("general", &at.0.to_string(), vec![PostPart::PostedAt(at)])).expect("posted");
+        }
+    });
+    assert_eq!(texts(&found), ["2001"]);
+    assert!(work.pairs < 600, "{work:?}");
+}
+
+#[test]
+fn a_run_of_deleted_messages_passes_hidden_replies_and_ends_at_a_living_thread() {
+    let mut cluster = Cluster::team(14);
+    let thread = cluster.posts_text("bob", "Regretted");
+    let replies = Vec::from_iter((0..450).map(|_| cluster.replies("bob", thread, "Noise")));
+    let posts = Vec::from_iter((0..3).map(|_| cluster.posts_text("bob", "Noise")));
+    for id in [&[thread], &replies[..449], &posts].concat() {
+        cluster.by("bob", DeleteMessage { id }).expect("deleted");
+    }
+
+    let last = |thread, after, ascending| {
+        let read = ReadDeletedRun { channel: channel("general"), thread, after, ascending };
+        cluster.read("ada", read).expect("a run").last
+    };
+    assert_eq!(last(None, posts[2], false), replies[0]);
+    assert_eq!(last(Some(thread), replies[0], true), replies[448]);
+    assert_eq!(last(Some(thread), replies[448], true), replies[448]);
+}
+
+#[test]
+fn a_search_for_a_person_reads_only_the_account_that_has_changed() {
+    let mut cluster = Cluster::team(14);
+    (0..100).for_each(|number| cluster.add(&format!("p{number}"), false, 100 + number));
+    let (words, window) = (Label::new("p7").ok(), Window { skip: 0, limit: 1 });
+    let read = FindUsers { words, names: None, filter: UserFilter::Active, channel: None, window };
+    let read = By { caller: Caller { user: user("ada"), proof: Proof::Operator }, read };
+    let mut memo = Memo::new(Arc::new(Stamps::new([1; 16], 1 << 16)), memo::BYTES_MAX);
+    memo.is_checked = false;
+    assert_eq!(counted(&cluster, Some(&memo), read.clone()).0.total, 11);
+
+    cluster.operate(DisableUser { user: user("p7") });
+    memo.as_of = memo.stamps.advance();
+    memo.stamps.set(Part::Team, PEOPLE.as_bytes(), memo.as_of);
+    memo.stamps.set(Part::Person, b"p7", memo.as_of);
+    let (matches, work) = counted(&cluster, Some(&memo), read);
+    assert_eq!(matches.total, 10);
+    assert!(work.lookups < 20 && work.pairs < 110, "{work:?}");
 }

@@ -35,7 +35,7 @@ impl<'c> Removal<'c> {
     pub(super) fn remove_one(&mut self, store: &mut Overlay<'_>, id: Timestamp) -> Result<bool> {
         let Some(block) = blocks::find_block(store, id)? else { return Ok(false) };
         let author = blocks::read_at(store, &block, id)?.user;
-        blocks::remove_one(store, id)?;
+        blocks::remove(store, &[id])?;
         self.remove_records(store, id, author)?;
         Ok(true)
     }

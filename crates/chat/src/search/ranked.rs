@@ -15,6 +15,7 @@ use crate::channels::memberships::{self, JOINED_MAX};
 use crate::request::read::Reader;
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
+use crate::table::memo::Fact;
 use crate::table::overlay::Overlay;
 use crate::table::{blocks, notes};
 use crate::types::index::{Proposals, Rank, SearchIndex, Wish};
@@ -123,13 +124,13 @@ impl<'b> Best<'b> {
         settled <= self.floor || (self.hits.len() > self.limit && self.hits.range(settled..).count() > self.limit)
     }
 
-    /// The ranks of those messages that exist, are covered by the search, and lie within the bounds.
+    /// The ranks of those messages that the search covers, and that lie within the bounds. Some may be gone.
     fn ranks_of(&self, walk: &mut Walk<'_>, ids: &[Timestamp]) -> Result<BTreeSet<Rank>> {
         let mut ranks = BTreeSet::new();
         for &id in ids {
-            let Some(block) = blocks::find_block(walk.store, id)? else { continue };
-            if walk.covers(&block.channel)? {
-                ranks.extend(self.rank(id, &notes::of(walk.store, &block.channel, id)?));
+            let Some((channel, posted_at)) = place_of(walk.store, id)? else { continue };
+            if walk.covers(&channel)? {
+                ranks.extend(self.rank(id, &[Note::PostedAt(posted_at)]));
             }
         }
         Ok(ranks)
@@ -251,6 +252,22 @@ impl<'b> Best<'b> {
         };
         Hits { page, next: (before > Rank::default()).then_some(next) }
     }
+}
+
+/// The channel of a message, and its time of posting. Neither ever changes, so the memo also keeps them past a removal.
+fn place_of(store: &Overlay<'_>, id: Timestamp) -> Result<Option<(ChannelName, Timestamp)>> {
+    let name = id.0.to_string();
+    if let Some(known) = store.memo().and_then(|memo| memo.get(Fact::MessagePlace, &name, &[])) {
+        return Ok(Some(known));
+    }
+
+    let Some(block) = blocks::find_block(store, id)? else { return Ok(None) };
+    let posted_at = notes::posted_at(id, &notes::of(store, &block.channel, id)?);
+    let place = (block.channel, posted_at);
+    if let Some(memo) = store.memo() {
+        memo.put(Fact::MessagePlace, &name, &place);
+    }
+    Ok(Some(place))
 }
 
 /// An index, and the revisions that it lacks.

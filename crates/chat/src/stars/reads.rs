@@ -10,7 +10,9 @@ use crate::table::overlay::Overlay;
 use crate::table::scan::{self, stop_if};
 use crate::types::model::{PAGE_MAX, Page};
 use crate::types::names::{ChannelName, UserName};
+use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
@@ -65,7 +67,8 @@ impl Read for ReadStarsOf {
 }
 
 /// No index lists them, so this costs two seeks for each channel in which anybody has a star. The memo keeps the result.
-fn channels_with_stars_of(store: &Overlay<'_>, user: &UserName) -> Result<Vec<ChannelName>> {
+/// Each comes with the newest message that the user has starred there, and the newest of these comes first.
+fn channels_with_stars_of(store: &Overlay<'_>, user: &UserName) -> Result<Vec<(Timestamp, ChannelName)>> {
     memo::recall(store.memo(), (Fact::StarredIn, user), || {
         let (mut found, mut rest) = (Vec::new(), keys::user_stars(None));
         let all = Page { limit: 1, before: None, after: None, ascending: false };
@@ -73,8 +76,10 @@ fn channels_with_stars_of(store: &Overlay<'_>, user: &UserName) -> Result<Vec<Ch
         while let Some(channel) = scan::first(store.kv(), &rest, Direction::Forward, channel_of)? {
             rest = keys::user_stars(Some(&channel));
             let own = keys::user_starred(&channel, user, &all);
-            found.extend(scan::first(store.kv(), &own, Direction::Forward, channel_of)?);
+            let newest = scan::first(store.kv(), &own, Direction::Forward, |key, _| keys::id_of(key))?;
+            found.extend(newest.map(|newest| (newest, channel)));
         }
+        found.sort_by_key(|(newest, _)| Reverse(*newest));
         Ok(found)
     })
 }
@@ -82,7 +87,10 @@ fn channels_with_stars_of(store: &Overlay<'_>, user: &UserName) -> Result<Vec<Ch
 fn starred_by(store: &Overlay<'_>, reader: Reader<'_>, user: &UserName, page: &Page) -> Result<Selection> {
     let limit = page.limit.clamp(1, PAGE_MAX) as usize;
     let mut chosen = BTreeMap::new();
-    for channel in channels_with_stars_of(store, user)? {
+    for (newest, channel) in channels_with_stars_of(store, user)? {
+        if !page.ascending && chosen.len() > limit && chosen.keys().next() > Some(&newest) {
+            break;
+        }
         if !reader.may_see(store, &channel)? {
             continue;
         }

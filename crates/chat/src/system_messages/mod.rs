@@ -1,4 +1,5 @@
-//! System messages tell the readers of a channel that its members, its topic or its privacy have changed.
+//! System messages tell the readers of a channel that its members, its topic or its privacy have changed, or that a
+//! thread has left it.
 //!
 //! They are stored apart from the channel's messages. So they are unread for nobody, and no history, search or export has
 //! them. They hold no text of a user, and they expire with the channel's messages.
@@ -28,6 +29,8 @@ pub enum SystemChange {
     MembersRemoved,
     TopicChanged,
     MadePrivate,
+    /// It holds the former id of the first message, which leads only the readers of the new channel there.
+    ThreadMoved(Timestamp),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -57,6 +60,7 @@ fn change_of(change: &Change) -> Option<(SystemChange, Option<&UserName>)> {
         Change::MemberRemoved { member, .. } => Some((SystemChange::MembersRemoved, Some(member))),
         Change::ChannelEdited { edit: ChannelEdit::Topic, .. } => Some((SystemChange::TopicChanged, None)),
         Change::ChannelHidden { .. } => Some((SystemChange::MadePrivate, None)),
+        Change::MessagesMoved { thread, has_arrived: false, .. } => Some((SystemChange::ThreadMoved(*thread), None)),
         _ => None,
     }
 }

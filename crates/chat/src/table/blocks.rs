@@ -33,6 +33,8 @@ const BLOCK_BYTES_MAX: usize = 4096;
 const SEGMENT_MESSAGES_MIN: u64 = 64;
 const SEGMENT_MESSAGES_MAX: u64 = 1 << 18;
 const SEGMENTS_AT_ONCE_MAX: usize = 8;
+/// Edited texts lie outside of their block, so its size does not bound them.
+const LEADING_MAX: usize = 100;
 
 /// The segment that takes new messages. Part of the replicated state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -270,27 +272,61 @@ pub(crate) fn remove_block(store: &mut Overlay<'_>, block_ref: &BlockRef) -> Res
     Ok(removed)
 }
 
-/// Takes one message out of its block and its entry's index. The block gets the key of its new oldest message.
-pub(crate) fn remove_one(store: &mut Overlay<'_>, id: Timestamp) -> Result<()> {
-    let Some(block_ref) = find_block(store, id)? else { return Ok(()) };
+/// Takes messages out of their blocks and their entries' indexes, and rewrites each of those once. The ids ascend.
+pub(crate) fn remove(store: &mut Overlay<'_>, mut ids: &[Timestamp]) -> Result<()> {
+    let key_of = |key: &[u8], _: &[u8]| Ok(key.to_vec());
+    while let [first, ..] = ids
+        && let Some(entry) = scan::first(store.kv(), &keys::entry_indexes_from(*first), Direction::Forward, key_of)?
+    {
+        let newest = keys::newest_of_entry(&entry)?;
+        let (own, later) = ids.split_at(ids.partition_point(|id| *id <= newest));
+        remove_from_entry(store, (entry, newest), |id| own.binary_search(&id).is_ok())?;
+        ids = later;
+    }
+    Ok(())
+}
+
+fn remove_from_entry(
+    store: &mut Overlay<'_>,
+    (entry, newest): (Vec<u8>, Timestamp),
+    is_removed: impl Fn(Timestamp) -> bool,
+) -> Result<()> {
+    let Some(value) = store.get(&entry)? else { return Ok(()) };
+    let (segment, mut index): (Timestamp, EntryIndex<'_>) = decode(&entry, &value)?;
+    let id_at = |age: &u64| Timestamp(newest.0.saturating_sub(*age));
+    for (name, blocks) in &mut index {
+        for ages in blocks.iter_mut() {
+            let (oldest, count) = (ages.first().map(id_at), ages.len());
+            ages.retain(|age| !is_removed(id_at(age)));
+            if let Some(oldest) = oldest
+                && ages.len() < count
+            {
+                let channel = ChannelName::new(name).map_err(|invalid| damaged(&entry, invalid))?;
+                remove_from_block(store, &BlockRef { channel, segment, oldest }, &is_removed)?;
+            }
+        }
+        blocks.retain(|ages| !ages.is_empty());
+    }
+
+    index.retain(|(_, blocks)| !blocks.is_empty());
+    store.set(entry, (!index.is_empty()).then(|| encode(&(segment, index))));
+    Ok(())
+}
+
+/// The block gets the key of its new oldest message.
+fn remove_from_block(
+    store: &mut Overlay<'_>,
+    block_ref: &BlockRef,
+    is_removed: impl Fn(Timestamp) -> bool,
+) -> Result<()> {
     let (key, block) = block_ref.read(store)?;
     let mut kept = records(&key, &block).map(|found| Ok(found?.0)).collect::<Result<Vec<_>>>()?;
-    kept.retain(|(at, ..)| *at != id);
-    store.delete(key.clone());
+    kept.retain(|(id, ..)| !is_removed(*id));
+
+    store.delete(key);
     if let Some((oldest, ..)) = kept.last().copied() {
         store.put(keys::block(block_ref.segment, &block_ref.channel, oldest), page::pack(kept.into_iter()));
     }
-    let entry = scan::first(store.kv(), &keys::entry_indexes_from(id), Direction::Forward, |key, _| Ok(key.to_vec()))?;
-    let entry = entry.ok_or_else(|| missing_message(&key))?;
-    let value = store.get(&entry)?.ok_or_else(|| missing_message(&key))?;
-    let age = keys::newest_of_entry(&entry)?.0.saturating_sub(id.0);
-    let (segment, mut index): (Timestamp, EntryIndex<'_>) = decode(&entry, &value)?;
-    for (_, blocks) in &mut index {
-        blocks.iter_mut().for_each(|ages| ages.retain(|other| *other != age));
-        blocks.retain(|ages| !ages.is_empty());
-    }
-    index.retain(|(_, blocks)| !blocks.is_empty());
-    store.set(entry, (!index.is_empty()).then(|| encode(&(segment, index))));
     Ok(())
 }
 
@@ -418,6 +454,22 @@ fn find_in_index(age: u64, index: &[u8]) -> Result<Option<(Timestamp, &str, u64)
 pub(crate) fn read_at(store: &Overlay<'_>, block_ref: &BlockRef, id: Timestamp) -> Result<Message> {
     let (key, block) = block_ref.read(store)?;
     with_edit(store, message_in(&key, &block, &block_ref.channel, id)?)
+}
+
+/// Like `read_at`, for the first of these ascending ids and for the next ones that share its block. The result has at
+/// most `LEADING_MAX` messages, and is never empty.
+pub(crate) fn read_leading(store: &Overlay<'_>, block_ref: &BlockRef, ids: &[Timestamp]) -> Result<Vec<Message>> {
+    let (key, block) = block_ref.read(store)?;
+    let all = records(&key, &block).map(|found| Ok(found?.0)).collect::<Result<Vec<_>>>()?;
+
+    let mut messages = Vec::new();
+    for (id, user, text) in all.into_iter().rev() {
+        if ids.get(messages.len()) == Some(&id) && messages.len() < LEADING_MAX {
+            let message = MessageRef { id, channel: &block_ref.channel, user, text, starred_by: &[] };
+            messages.push(with_edit(store, message.to_message().map_err(|error| damaged(&key, error))?)?);
+        }
+    }
+    if messages.is_empty() { Err(missing_message(&key)) } else { Ok(messages) }
 }
 
 /// Fills in the text of the last edit.

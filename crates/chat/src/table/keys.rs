@@ -120,7 +120,7 @@
 //! | `S` `alert` | the lists, timelines and rings of alerts: `alerts/mod.rs` |
 //! | `S` `webhook`, id as text | the webhook's secret; with a bucket: the digests of its last deliveries (`code_hosts`) |
 //! | `S` `host-card`, channel, webhook, subject | the card of a pull request or an issue; `S` `host-card-of`, id holds this key |
-//! | `S` `moved-to`, id | the id that this message got when it moved; the record stays for ever (`moves`) |
+//! | `S` `moved-to`, id | for ever: the last id of a moved message, or its original id under a later one (`blocks::record_move`) |
 //! | `S` `moved-by-time`, channel, time, id | nothing: a message that has moved here, under its time of posting |
 //! | `S` `system`, channel, timestamp | the system messages of one operation (`system_messages`) |
 //! | `J` id | a profile picture |

@@ -37,6 +37,7 @@ pub(crate) enum Fact {
     /// The newest message for all members. Not for a direct conversation.
     NewestCall,
     MemberCount,
+    MemberHandles,
     Reach,
     Joined,
     JoinedGroups,
@@ -52,7 +53,7 @@ pub(crate) enum Fact {
     HasLaterMarks,
     Groups,
     Guests,
-    /// The conversations in which a user has a star.
+    /// The conversations in which a user has a star, each with the newest starred message.
     StarredIn,
     /// The ids of a user's saved messages.
     SavedIds,
@@ -60,6 +61,8 @@ pub(crate) enum Fact {
     StarredIds,
     /// See `reads/period.rs`.
     PostingSpans,
+    /// Its name is the id of a message. See `search/ranked.rs`.
+    MessagePlace,
     /// Its name comes from `stamps::audit_chunk`.
     AuditChunk,
     /// The accounts that are disabled, or unused and not in the company's directory.
@@ -70,7 +73,9 @@ pub(crate) enum Fact {
     ListedAddresses,
     /// The names by which a search finds people. Its name is `PEOPLE`, a zero byte, and the filter.
     PeopleNames,
-    /// The same for public channels.
+    /// The same for one person, whose handle takes the place of `PEOPLE`.
+    PersonNames,
+    /// The names by which a search finds public channels.
     ChannelNames,
     PrivateTitles,
     /// Its name is `ALERTS`, a zero byte, and a section of the list of open alerts.
@@ -78,6 +83,8 @@ pub(crate) enum Fact {
     /// Its name is a conversation, a zero byte, and the query (`reads/conditional.rs`), as for the next one.
     PageHash,
     StarredPageHash,
+    /// Its name is a conversation, a zero byte, and the read (`messages/deleted_runs.rs`).
+    DeletedRun,
 }
 
 impl Fact {
@@ -87,12 +94,13 @@ impl Fact {
             Self::NewestShown | Self::LastPostTime => Part::Activity,
             Self::NewestCall => Part::Calls,
             Self::PageHash => Part::Pages,
-            Self::StarredPageHash => Part::Starred,
+            Self::StarredPageHash | Self::DeletedRun => Part::Starred,
             Self::StarredIn => Part::Stars,
-            Self::MemberCount => Part::Members,
+            Self::MemberCount | Self::MemberHandles => Part::Members,
             Self::Reach | Self::Joined | Self::JoinedGroups | Self::Closings => Part::Access,
             Self::HasLaterMarks | Self::SavedIds => Part::Saved,
-            Self::PostingSpans => Part::PostingTimes,
+            Self::PostingSpans | Self::MessagePlace => Part::PostingTimes,
+            Self::PersonNames => Part::Person,
             Self::Mentioned => Part::Mentions,
             Self::Watching | Self::Choices | Self::NewestDone | Self::NewestPending | Self::NewestReminded => {
                 Part::Marks

@@ -49,8 +49,9 @@ pub fn thread(notes: &[Note]) -> Option<(Timestamp, bool)> {
         .find_map(|note| if let Note::Thread { first, is_shown } = note { Some((*first, *is_shown)) } else { None })
 }
 
-pub(crate) fn is_moved(notes: &[Note]) -> bool {
-    notes.iter().any(|note| matches!(note, Note::MovedFrom(_)))
+/// The former id of a moved message.
+pub(crate) fn moved_from(notes: &[Note]) -> Option<Timestamp> {
+    notes.iter().find_map(|note| if let Note::MovedFrom(former) = note { Some(*former) } else { None })
 }
 
 pub fn edited_at(notes: &[Note]) -> Option<Timestamp> {

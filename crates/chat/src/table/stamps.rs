@@ -21,7 +21,7 @@ pub(crate) const PEOPLE: &str = "people";
 pub(crate) const STARS: &str = "stars";
 pub(crate) const TITLES: &str = "titles";
 
-/// This many consecutive entries of the audit trail share a name of `Part::Team`.
+/// This many consecutive entries of the audit log share a name of `Part::Team`.
 pub(crate) const AUDIT_CHUNK_ENTRIES: u64 = 1 << 10;
 
 pub(crate) fn audit_chunk(number: u64) -> String {

@@ -109,26 +109,15 @@ pub(crate) fn reply_ids(store: &Overlay<'_>, (channel, first): MessageKey<'_>, l
     store.first_pairs(&keys::replies(channel, first, &ALL), limit)?.keys().rev().map(|key| keys::id_of(key)).collect()
 }
 
-/// The newest message that can make a conversation unread. That is neither a hidden reply nor a moved message.
+/// The newest message that a channel shows.
 pub(crate) fn newest_shown(store: &Overlay<'_>, channel: &ChannelName) -> Result<Option<Timestamp>> {
     let mut before = None;
+    // Two runs are adjacent only after a move, or after the undo of an import.
     while let Some(newest) = blocks::newest(store.kv(), channel, before)? {
-        before = start_of_quiet_run(store, (channel, newest))?;
-        if before.is_none() {
-            return Ok(Some(newest));
-        }
+        let Some(oldest) = store.read(&keys::hidden(channel, newest))? else { return Ok(Some(newest)) };
+        before = Some(oldest);
     }
     Ok(None)
-}
-
-/// The first id of the hidden run, or of the moved thread, to which this message belongs.
-pub(crate) fn start_of_quiet_run(store: &Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<Option<Timestamp>> {
-    let hidden = store.read(&keys::hidden(channel, id))?;
-    if hidden.is_some() || channel.is_direct() {
-        return Ok(hidden);
-    }
-    let own = notes::of(store, channel, id)?;
-    Ok(notes::is_moved(&own).then(|| notes::thread(&own).map_or(id, |(first, _)| first)))
 }
 
 /// Like `newest_shown`, for a read.

@@ -87,7 +87,7 @@ codes! {
     HandleReserved: 409, "handle_reserved", "`operator` stands for the command line. Choose another handle.";
     NameTaken: 409, "name_taken", "Another channel has or had this name. Choose another one.";
     ChannelInUse: 409, "channel_in_use", "The channel cannot be made private or deleted yet. `detail` has the next step.";
-    ConfirmationNeeded: 409, "confirmation_needed", "The move shows the messages of other people to new readers. Send it again with `confirm`.";
+    ConfirmationNeeded: 409, "confirmation_needed", "The move changes who can read the messages of other people. Send it again with `confirm`.";
     EmojiTaken: 409, "emoji_taken", "A standard or a custom emoji has this name.";
     ChangedMeanwhile: 409, "changed_meanwhile", "Another device has changed it. Read it again, and repeat the change.";
     ChallengeEnded: 409, "challenge_ended", "The challenge for a passkey is used, or older than 5 minutes. Get a new one.";

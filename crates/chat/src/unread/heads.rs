@@ -64,7 +64,7 @@ impl Head {
         memo::recall(store.memo(), (Fact::NewestShown, name), || {
             let Some(segment) = self.segment else { return Ok(None) };
             match blocks::newest_in_segment(store.kv(), segment, name)? {
-                Some(id) if threads::start_of_quiet_run(store, (name, id))?.is_none() => Ok(Some(id)),
+                Some(id) if !store.has(&keys::hidden(name, id))? => Ok(Some(id)),
                 Some(_) | None => threads::newest_shown(store, name),
             }
         })

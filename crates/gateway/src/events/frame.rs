@@ -9,7 +9,7 @@ use crate::json::{Id, Instant};
 use crate::signals::{AgentStatus, Notice, StatusPlace};
 use bytes::Bytes;
 use bytestring::ByteString;
-use lockstep_chat::{ChannelName, Label, Note, Profile};
+use lockstep_chat::{ChannelName, Label, Note, Profile, thread_of};
 use lockstep_protocol::feed::{Change, FeedEvent, Subject};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::walls::{self, Panicked, Wall};
@@ -110,7 +110,7 @@ impl Frame {
     /// The thread of the reply that the event shows.
     pub fn thread(&self) -> Option<Timestamp> {
         let Subject::Message(_, notes) = &self.0.0.subject else { return None };
-        notes.iter().find_map(|note| if let Note::Thread { first, .. } = note { Some(*first) } else { None })
+        thread_of(notes).map(|(first, _)| first)
     }
 
     /// A copy of this event without its message. No stream passes it on.

@@ -8,8 +8,8 @@ use super::request::SlackRequest;
 use super::table::Answer;
 use super::view;
 use lockstep_chat::{
-    MessagePage, Note, NotedMessage, PAGE_MAX, Page, ReadMessage, ReadReplies, ReadWithoutHiddenReplies, TypedRead,
-    thread_of,
+    MessagePage, Note, NotedMessage, PAGE_MAX, Page, ReadDeletedRun, ReadMessage, ReadReplies,
+    ReadWithoutHiddenReplies, TypedRead, thread_of,
 };
 use lockstep_parse::json_guard;
 use lockstep_protocol::ids::Timestamp;
@@ -41,7 +41,7 @@ pub fn paged(mut json: Value, next: Option<String>) -> Value {
 /// A page ends early once its messages take this much of the gateway's memory.
 pub const PAGE_BYTES_MAX: usize = 16 << 20;
 
-/// After about 10,000 deleted messages in a row, a page ends early, with a cursor. It can then be empty.
+/// After tens of thousands of deleted messages, a page ends early, with a cursor. It can then be empty.
 const READS_MAX: u32 = 14;
 const READ_GROWTH: u32 = 8;
 
@@ -84,6 +84,7 @@ impl SlackRequest<'_> {
     /// one read may not be enough, and each further one is larger. Returns the cursor of the next page, too.
     async fn messages<R: TypedRead<Answer = MessagePage>>(
         &self,
+        thread: Option<Timestamp>,
         mut page: Page,
         query: impl Fn(Page) -> R,
     ) -> Result<(Vec<Value>, Option<String>), SlackError> {
@@ -96,6 +97,7 @@ impl SlackRequest<'_> {
             let found = self.read(query(page)).await?;
             claim.try_set(bytes + found.messages.bytes())?;
             let view = self.view_of(&found).await?;
+            let shown_before = shown.len();
             for one in found.messages.iter() {
                 let notes = found.notes_of(one.id);
                 let json = view.message(one, notes);
@@ -109,7 +111,14 @@ impl SlackRequest<'_> {
                 }
             }
 
-            let Some(last) = found.next() else { return Ok((shown, None)) };
+            let Some(mut last) = found.next() else { return Ok((shown, None)) };
+            if shown.len() == shown_before
+                && let Some(deleted) = found.messages.iter().next()
+            {
+                let (channel, ascending) = (deleted.channel.clone(), page.ascending);
+                let run = self.read_if_known(ReadDeletedRun { channel, thread, after: last, ascending }).await?;
+                last = run.map_or(last, |run| run.last);
+            }
             reads += 1;
             if reads == READS_MAX {
                 return Ok((shown, Some(last.to_string())));
@@ -121,7 +130,7 @@ impl SlackRequest<'_> {
     pub async fn history(&self) -> Answer {
         let channel = self.channel()?;
         let query = |page| ReadWithoutHiddenReplies { channel: channel.clone(), page };
-        let (messages, next) = self.messages(self.page(false, self.parameters.limit()?)?, query).await?;
+        let (messages, next) = self.messages(None, self.page(false, self.parameters.limit()?)?, query).await?;
         Ok(paged(json!({ "messages": messages, "pin_count": 0 }), next))
     }
 
@@ -151,7 +160,7 @@ impl SlackRequest<'_> {
         if page.limit == 0 {
             return Ok(paged(json!({ "messages": messages }), Some(id.to_string())));
         }
-        let (replies, next) = self.messages(page, |page| ReadReplies { id, page }).await?;
+        let (replies, next) = self.messages(Some(id), page, |page| ReadReplies { id, page }).await?;
         messages.extend(replies);
         Ok(paged(json!({ "messages": messages }), next))
     }

@@ -137,6 +137,11 @@ impl<'a> SlackRequest<'a> {
         Ok(self.api.service.read(self.caller.attach_if_authenticated(read)?).await?)
     }
 
+    /// Like `read`, for a read that the cluster may not know yet.
+    pub async fn read_if_known<R: TypedRead>(&self, read: R) -> Result<Option<R::Answer>, SlackError> {
+        Ok(self.api.service.read_if_known(self.caller.attach_if_authenticated(read)?).await?)
+    }
+
     /// Like `read`, but always sends the caller's name, even without a proof.
     pub async fn read_own<R: TypedRead>(&self, read: R) -> Result<R::Answer, SlackError> {
         Ok(self.api.service.read(self.caller.asks_as(&self.me, read)).await?)

@@ -2780,6 +2780,7 @@
  *   id: Id,
  *   members: Array<string>,
  *   others: number,
+ *   thread?: Id | null,
  *   type: string,
  *   user?: string | null,
  * }} SystemMessage

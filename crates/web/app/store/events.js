@@ -134,6 +134,7 @@ function hearChannel(event, channel) {
     dropTimelines(key);
   } else if (type === "messages_moved") {
     if (event.moved_out) hearOfChange(event.moved_out);
+    else if (isJoined(key)) loadJoined();
     resetTimelines(key);
   } else if (type === "messages_imported" && !importing.has(key)) {
     importing.add(key);

@@ -8,7 +8,7 @@ import { onEvent, RECOUNTED_MAX } from "./events.js";
 import { openChannel } from "./router.js";
 /** @import { SystemMessage } from "../api/types.js" */
 
-const CHANGES = ["member_added", "member_removed", "channel_changed"];
+const CHANGES = ["member_added", "member_removed", "channel_changed", "messages_moved"];
 
 /** The newest comes first. A stale list is read again when it is shown. @type {Table<{ all: SystemMessage[], next: string | null, isStale?: boolean }>} */
 const lists = new Table();

@@ -6,6 +6,7 @@ use super::{PATIENCE, POLL, RETRY, refused};
 use crate::error::ServiceError;
 use crate::headers::fresh_key;
 use crate::service::ClientService;
+use anstream::adapter::strip_str;
 use bytes::{Bytes, BytesMut};
 use futures_util::future::join_all;
 use lockstep_actors::files::{FileAnswer, FileRequest};
@@ -50,6 +51,13 @@ struct Transfer {
     id: FileId,
     /// The nodes that have taken all pieces so far.
     receivers: RefCell<Vec<Address>>,
+}
+
+/// `None` for a binary file. The colour codes of a log are removed, because they would stick to the next word.
+fn searchable_text(bytes: &[u8]) -> Option<FileText> {
+    // UTF-16 takes two bytes for each byte of an ASCII text.
+    let text = FileText::beginning_of(&encodings::lossy(&bytes[..bytes.len().min(2 * FILE_TEXT_BYTES_MAX)]))?;
+    FileText::new(&strip_str(text.as_str()).to_string()).ok()
 }
 
 /// A task is outside of its request's wall, so it gets its own.
@@ -111,8 +119,7 @@ impl Upload {
         let bytes = std::mem::take(&mut self.piece).freeze();
         let number = self.manifest.bytes / PIECE_BYTES;
         if number == 0 && self.manifest.generation == 0 {
-            // UTF-16 takes two bytes for each byte of an ASCII text.
-            self.text = FileText::beginning_of(&encodings::lossy(&bytes[..bytes.len().min(2 * FILE_TEXT_BYTES_MAX)]));
+            self.text = searchable_text(&bytes);
         }
         self.manifest.bytes = self.manifest.bytes.saturating_add(u32::try_from(bytes.len()).unwrap_or(u32::MAX));
         self.manifest.hashes.push(PieceHash::of(&bytes));

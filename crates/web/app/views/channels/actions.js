@@ -3,7 +3,7 @@
 import { channelApi, request } from "../../api/client.js";
 import { t } from "../../lib/language.js";
 import { isPrivate, labelOf, reloadChannel } from "../../store/channels.js";
-import { join, leave, setClosed } from "../../store/joined.js";
+import { join, leave, setClosed, setJoined } from "../../store/joined.js";
 import { channelPath, go, openChannel } from "../../store/router.js";
 import { skipUnread } from "../../store/inbox.js";
 import { confirmed } from "../ui/dialog.js";
@@ -61,6 +61,8 @@ export async function deleteChannel(key) {
   });
   if (!isSure || !await attempt(request("POST", `${channelApi(key)}/delete`))) return false;
 
+  // The event may come later, and the path "/" would lead back to this channel.
+  setJoined(key, false);
   if (openChannel() === key) go("/");
   toast(t("{channel} is deleted.", { channel }), { undo: () => restoreChannel(key) });
   return true;

@@ -31,8 +31,8 @@ import { Seen } from "./seen.js";
 import { isWatching } from "./watching.js";
 /** @import { Timeline } from "../../store/timeline.js" */
 
-/** Own, deleted and moved messages are never new. @param {string} id */
-const isOld = (id) => peekMessage(id)?.user === me() || isGone(id) || Boolean(peekMessage(id)?.moved_from);
+/** Own and deleted messages are never new. @param {string} id */
+const isOld = (id) => peekMessage(id)?.user === me() || isGone(id);
 
 export class Marker {
   /** The line stands behind this id, until the user leaves. */

@@ -111,10 +111,15 @@ function labelOf(message) {
   ].filter(Boolean).join(", ");
 }
 
+/** The note on the first message of a moved thread. @param {Message} message */
+export const movedNote = ({ moved_from: movedFrom, thread }) =>
+  movedFrom && !thread &&
+  h("span", { class: "edited", title: t("It was posted in another channel."), "data-testid": "moved" }, t("moved"));
+
 /** "moved", "edited" and the receipt. @param {Message} message @param {boolean} isLast */
-function notesOf({ edited_at: editedAt, moved_from: movedFrom, thread, copies, storedAt = 0 }, isLast) {
-  const moved = movedFrom && !thread &&
-    h("span", { class: "edited", title: t("It was posted in another channel."), "data-testid": "moved" }, t("moved"));
+function notesOf(message, isLast) {
+  const { edited_at: editedAt, copies, storedAt = 0 } = message;
+  const moved = movedNote(message);
   const edited = editedAt &&
     h("span", { class: "edited", title: showWhole(editedAt), "data-testid": "edited" }, t("edited"));
   return (moved || edited || copies) ? [moved, edited, copies ? h(Receipt, { copies, storedAt, isLast }) : null] : null;

@@ -58,7 +58,9 @@ function Move({ message, close }) {
   const [target, setTarget] = useState("");
   /** @type {typeof matchWithPrivate} */
   const find = async (...typed) =>
-    (await matchWithPrivate(...typed)).filter(({ value }) => value !== message.channel && !whyClosed(value));
+    (await matchWithPrivate(...typed)).filter(({ value }) =>
+      ![message.channel, target].includes(value) && !whyClosed(value)
+    );
 
   const send = async () => {
     if (!target) throw new Error(t("Choose a channel from the list first."));

@@ -1,9 +1,13 @@
-// The quiet lines between a channel's messages that tell of changes to its members, its topic and its privacy.
+// The quiet lines between a channel's messages that tell of changes to its members, its topic and its privacy,
+// and of threads that have left it.
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { listed, plural, t } from "../../lib/language.js";
+import { labelOf } from "../../store/channels.js";
+import { message as messageOf, movedTo } from "../../store/messages.js";
 import { nameOf } from "../../store/people.js";
+import { channelPath } from "../../store/router.js";
 import { systemMessagesOf } from "../../store/system-messages.js";
 import { Clock } from "../people/author.js";
 import { merged } from "./system-runs.js";
@@ -13,8 +17,18 @@ import { merged } from "./system-runs.js";
 
 const NAMES_MAX = 3;
 
-/** Null for a type of a later release. @param {SystemMessage} message @returns {[IconName, string] | null} */
-function tell({ type, user, members, others }) {
+/** Null if the thread has come back. @param {string} key @param {string} thread @param {string} name @returns {[IconName, Child] | null} */
+function tellOfMove(key, thread, name) {
+  const first = messageOf(thread) ?? movedTo(thread);
+  if (!first) return ["thread", t("{name} moved a thread to another channel", { name })];
+  if (first.channel === key) return null;
+
+  const text = t("{name} moved a thread to {channel}", { name, channel: labelOf(first.channel) });
+  return ["thread", h("a", { href: channelPath(first.channel, first.id, first.id) }, text)];
+}
+
+/** Null for a type of a later release. @param {string} key @param {SystemMessage} message @returns {[IconName, Child] | null} */
+function tell(key, { type, user, members, others, thread }) {
   const count = members.length + others;
   const values = {
     name: user ? nameOf(user) : t("An admin"),
@@ -35,14 +49,16 @@ function tell({ type, user, members, others }) {
       return ["edit", t("{name} changed the topic", values)];
     case "made_private":
       return ["lock", t("{name} made the channel private", values)];
+    case "thread_moved":
+      return tellOfMove(key, thread ?? "", values.name);
     default:
       return null;
   }
 }
 
-/** @param {{ message: SystemMessage }} props */
-function Line({ message }) {
-  const told = tell(message);
+/** @param {{ channel: string, message: SystemMessage }} props */
+function Line({ channel, message }) {
+  const told = tell(channel, message);
   return told && h(
     "div",
     { class: "system-message", "data-testid": "system-message" },
@@ -64,7 +80,7 @@ export function addSystemMessages(items, key, { reachesStart, reachesEnd }) {
   const inside = systemMessagesOf(key, from).filter(({ id }) => id > from && (reachesEnd || id < ids[ids.length - 1]));
   for (const message of merged(inside, ids)) {
     const id = `${message.id}-${message.type}`;
-    const item = { id, at: Date.parse(message.at), author: id, row: h(Line, { key: id, message }) };
+    const item = { id, at: Date.parse(message.at), author: id, row: h(Line, { key: id, channel: key, message }) };
     items.splice(items.findLastIndex((other) => other.id.slice(0, message.id.length) <= message.id) + 1, 0, item);
   }
 }

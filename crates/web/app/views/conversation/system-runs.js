@@ -11,6 +11,7 @@ const dayOf = ({ at }) => new Date(at).toDateString();
 
 /**
  * A run has one type, one actor and one day, and no message stands within it. It keeps the id and the time of its first.
+ * Each moved thread has a line of its own.
  * @param {SystemMessage[]} all the oldest first @param {string[]} ids of the channel's messages
  */
 export function merged(all, ids) {
@@ -18,7 +19,8 @@ export function merged(all, ids) {
   const runs = [];
   for (const next of all.map(withoutSelf)) {
     const run = runs.at(-1);
-    const continues = run && run.type === next.type && run.user === next.user && dayOf(run) === dayOf(next) &&
+    const continues = run && !next.thread && run.type === next.type && run.user === next.user &&
+      dayOf(run) === dayOf(next) &&
       !ids.some((id) => id > run.id && id < next.id);
     if (!continues) runs.push({ ...next });
     else {

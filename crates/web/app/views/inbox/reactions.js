@@ -2,9 +2,10 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
-import { t } from "../../lib/language.js";
+import { listed, t } from "../../lib/language.js";
 import { labelOf } from "../../store/channels.js";
 import { message } from "../../store/messages.js";
+import { nameOf } from "../../store/people.js";
 import { channelPath } from "../../store/router.js";
 import { me } from "../../store/session.js";
 import { useMessages } from "../search/hits.js";
@@ -16,13 +17,20 @@ import { Card } from "./card.js";
 import { Cards } from "./cards.js";
 import { cardName, reactableMessages } from "./shown.js";
 
+const NAMES_MAX = 3;
+
 /** @param {{ id: string }} props */
 function Reacted({ id }) {
   const found = message(id);
   if (!found) return null;
 
   const { channel, thread } = found;
-  const where = [icon("smile"), h("b", { class: "cut" }, h("bdi", null, labelOf(channel)))];
+  const others = [...new Set(found.reactions?.flatMap(({ users }) => users))].filter((user) => user !== me());
+  const names = listed(others.slice(0, NAMES_MAX).map(nameOf), others.length);
+  const where = [
+    icon("smile"),
+    h("span", { class: "cut" }, h("b", null, h("bdi", null, labelOf(channel))), names && [" · ", names]),
+  ];
   const card = { name: id, label: cardName(labelOf(channel), id), href: channelPath(channel, id), where, actions: [] };
   return h(Card, { ...card, place: { channel, thread: thread ?? id } }, reactableMessages([id]));
 }

@@ -10,11 +10,12 @@ import { channelPath, go } from "../../store/router.js";
 import { me } from "../../store/session.js";
 import { gistLine } from "../cards/content.js";
 import { pickReaction } from "../conversation/commands.js";
+import { movedNote } from "../conversation/message.js";
 import { gistOf, senderOf } from "../conversation/spoken.js";
 import { Under } from "../conversation/under.js";
 import { whyClosed } from "../channels/rights.js";
 import { Attachments } from "../files/attachments.js";
-import { authorOf, MessageAvatar, MessageHead, viaMark } from "../people/author.js";
+import { authorOf, Clock, MessageAvatar, MessageHead, viaMark } from "../people/author.js";
 import { content } from "../search/hits.js";
 import { Avatar } from "../ui/avatar.js";
 import { Loading } from "../ui/loading.js";
@@ -88,8 +89,9 @@ function Shown({ id, previous, isDated, hasReactions, href }) {
   if (!found) return null;
   const { user, posted_at: at } = found;
   const isContinued = before?.user === user && authorOf(before) === authorOf(found) && !before.via && !found.via &&
+    !movedNote(found) &&
     Date.parse(at) - Date.parse(before.posted_at) < CONTINUED_MS;
-  const day = isDated && !isSameDay(at, Date.now()) ? h("time", { datetime: at }, showDay(at)) : undefined;
+  const time = isDated && !isSameDay(at, Date.now()) ? h("time", { datetime: at }, showDay(at)) : h(Clock, { at });
   const onClick = opening(href ?? channelPath(found.channel, id));
   return h(
     "div",
@@ -98,7 +100,7 @@ function Shown({ id, previous, isDated, hasReactions, href }) {
     h(
       "div",
       { class: "body" },
-      !isContinued && h(MessageHead, { message: found }, day),
+      !isContinued && h(MessageHead, { message: found }, time, movedNote(found)),
       content(found, [], true),
       !found.deleted_at && h(Attachments, { files: found.files }),
       hasReactions && h(Under, { message: found, isInThread: true }),

@@ -16,6 +16,7 @@ import { callViews } from "../call/entrance.js";
 import { Cards, Embeds, gistOf, hasCards, shownText } from "../cards/content.js";
 import { Attachments } from "../files/attachments.js";
 import { MessageAvatar, MessageHead } from "../people/author.js";
+import { pollViews } from "../polls/entrance.js";
 import { CodeBlock } from "../text/code.js";
 import { Text } from "../text/text.js";
 import { usePages } from "../ui/pages.js";
@@ -70,17 +71,20 @@ export function useMessages(path, query, refusal) {
 }
 
 /** @param {string} text @param {string[]} words */
+const marked = (text, words) => pieces(text, words).map((piece, at) => at % 2 ? h("mark", null, piece) : piece);
+
+/** @param {Message} found */
+const optionsOf = ({ poll }) => poll?.options.map(({ text }) => text).join(" · ") ?? "";
+
+/** @param {string} text @param {string[]} words */
 function shortened(text, words) {
   const { prose, code } = partsAround(text, (stored) => hits(readable(stored, nameOf), words).length > 0);
-  const marked = pieces(excerpt(readable(prose, nameOf), words), words).map((piece, at) =>
-    at % 2 ? h("mark", null, piece) : piece
-  );
   const block = code && partsOf(code).find(({ kind }) => kind === "code");
   const shown = block && codeExcerpt(block.spans[0].text, words);
   return h(
     "div",
     { class: "text", dir: "auto", "data-testid": "text" },
-    marked,
+    marked(excerpt(readable(prose, nameOf), words), words),
     block && shown && h(CodeBlock, { code: shown, shown, language: block.label, words, inert: true }),
   );
 }
@@ -95,7 +99,20 @@ export function content(found, words, isWhole = false) {
   const shown = isWhole || !isLong(text)
     ? text && h(Text, { text, words, author: found.user })
     : shortened(text, words);
-  return [shown, h(Embeds, { message: found })];
+  const polls = isWhole && found.poll && pollViews();
+  if (polls && found.poll) return h(polls.Card, { message: found, poll: found.poll, question: shown });
+  return [
+    shown,
+    found.poll && h("p", { class: "meta" }, marked(optionsOf(found), words)),
+    h(Embeds, { message: found }),
+  ];
+}
+
+/** Whether only the contents of a file can have caused the hit. @param {Message} found @param {string[]} words */
+function isHitInFile(found, words) {
+  const names = found.files?.map(({ name }) => name) ?? [];
+  const visible = [readable(found.text, nameOf), found.text, found.forwarded?.text, optionsOf(found), ...names];
+  return names.length > 0 && words.length > 0 && !hits(visible.join("\n"), words).length;
 }
 
 /** @param {string} id of the thread's first message */
@@ -148,6 +165,7 @@ function Hit({ id, words }) {
         h(MessageHead, { message: found }),
         content(found, words),
         !deleted_at && h(Attachments, { files }),
+        isHitInFile(found, words) && h("p", { class: "meta" }, t("Found in the contents of a file")),
       ),
     ),
   );

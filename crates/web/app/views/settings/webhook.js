@@ -9,12 +9,14 @@ import { NewWebhook } from "../account/new-webhook.js";
 import { askWithPassword } from "../account/password.js";
 import { showSecret } from "../account/secret.js";
 import { matchWithPrivate } from "../channels/matches.js";
+import { whyClosed } from "../channels/rights.js";
 import { openDialog } from "../ui/dialog.js";
 import { useLoad } from "../ui/loading.js";
 /** @import { Team } from "../../api/types.js" */
 
 /** @type {typeof matchWithPrivate} */
-const matchJoined = async (...typed) => (await matchWithPrivate(...typed)).filter(({ value }) => isJoined(value));
+const matchJoined = async (...typed) =>
+  (await matchWithPrivate(...typed)).filter(({ value }) => isJoined(value) && !whyClosed(value));
 
 /** @param {() => void} reload */
 const openNew = (reload) =>
