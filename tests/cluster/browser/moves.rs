@@ -1,5 +1,6 @@
 //! A thread moves to another channel, and changes of a channel leave their traces, in real browsers.
 
+use crate::support::browser::ENTER;
 use crate::support::element::{button, css, field};
 use crate::support::page::text;
 use crate::support::team::Team;
@@ -44,6 +45,46 @@ fn an_admin_moves_a_thread_and_its_old_link_follows() {
     team.until("the new place", r#"return location.pathname.startsWith("/c/design/") && one("moved")"#);
     team.until("the reply", r#"return message("The tulip", one("thread"))"#);
     team.pictures("moved-thread");
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_typed_name_is_enough_for_a_move() {
+    let mut team = Team::start();
+    let id = with_thread(&mut team);
+    team.act(&id, "Move to another channel");
+    team.ada.click(field("move", "channel"));
+    team.ada.type_keys("#Design");
+    team.ada.click(button("Move"));
+    team.wait_until_stored("design", "The tulip");
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_channel_is_read_again_when_its_unread_thread_leaves() {
+    let mut team = Team::start();
+    team.read_and_leave("design");
+    let id = team.say("design", "Which cover?");
+    team.wait_until_unread("design", true);
+    team.ask("POST", &format!("/v1/messages/{id}/move"), &json!({ "channel": "elsewhere" }));
+    team.wait_until_unread("design", false);
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_reply_that_meets_a_move_continues_in_the_new_channel() {
+    let mut team = Team::start();
+    let id = team.read_and_leave("design");
+    team.post("design", &json!({ "text": "The tulip", "thread": id }));
+    team.ada.click("[data-testid=sidebar] a.unread[href='/unread']");
+    team.ada.click(button("Reply in thread"));
+    team.ada.click_with_mouse(".answers [data-testid=composer][contenteditable]");
+    team.ada.type_keys("Half a thought");
+
+    team.ask("POST", &format!("/v1/messages/{id}/move"), &json!({ "channel": "elsewhere" }));
+    team.ada.type_keys(ENTER);
+    team.ada.click(button("Continue in #elsewhere"));
+    team.until("the draft", r#"return one("composer", one("thread"))?.innerText === "Half a thought""#);
 }
 
 #[test]

@@ -104,7 +104,7 @@ fn a_poll_shows_its_options_in_all_unread_and_in_a_search() {
     team.post("general", &json!({ "text": "Lunch?", "poll": { "options": ["Ramen", "Tacos"] } }));
 
     team.go("/unread");
-    team.ada.click(css("[data-testid=poll-option]").showing("Tacos"));
+    team.ada.click(last("[data-testid=poll-option]").showing("Tacos"));
     wait_for_counts(&mut team, "0,1*");
     team.pictures("poll-unread");
 

@@ -18,7 +18,7 @@ fn a_reaction_appears_in_its_tab_and_is_no_inbox_item() {
     team.ask("PUT", &format!("/v1/messages/{}/reactions?name=tada", own["id"].as_str().expect("an id")), &Value::Null);
     team.ada.wait_for(css("main .message").showing("May I deploy?"));
     team.ada.wait_for("main [data-testid=reaction]");
-    team.ada.wait_for(css("main .where").showing("Bob"));
+    team.ada.wait_for(css("main .where").showing("bob"));
     team.pictures("inbox-reactions");
     assert_eq!(team.inbox(), [""; 0]);
 }

@@ -108,7 +108,7 @@ fn a_search_finds_word_forms_alternatives_poll_options_and_the_contents_of_text_
     let migration = ada.posts("ops", &json!({ "text": "The migration is done" }));
     let house = ada.posts("ops", &json!({ "text": "Das Haus" }));
     let poll = ada.posts("ops", &json!({ "text": "Lunch?", "poll": { "options": ["Ramen", "Tacos"] } }));
-    let log = attach("ops", &format!("ERROR \x1b[31mchecksum\x1b[0m\n{}beyond", "line\n".repeat(30_000)));
+    let log = attach("ops", &format!("\x1b]0;cut\nERROR \x1b[1;31mchecksum\x1b[0m\n{}beyond", "line\n".repeat(30_000)));
     attach("ops", "\0 checksum");
     ada.posts("board", &json!({ "text": "hello" }));
     attach("board", "checksum");

@@ -1,10 +1,9 @@
 //! Gives a moved thread the inbox records of its former place.
 //!
-//! The read position of the former channel stays behind, so the messages are unread in the new one. Positions in the
-//! thread, mentions and marks move along. A mention by name that its user has seen is marked as done.
+//! The read position of the former channel stays behind, so the messages are new in the other one, as if they had just
+//! been posted. Mentions, marks and the positions in the thread move along unchanged.
 
 use super::follows::{self, Follow};
-use super::rules::Standing;
 use super::{group_mentions, keys, marks, mentions, reminders};
 use crate::table::keys::{mention, mentioned_by, name_of, under};
 use crate::table::kv::Result;
@@ -13,15 +12,11 @@ use crate::types::model::MessageKey;
 use crate::types::names::UserName;
 use crate::types::time::Timestamp;
 
-/// Runs while the message and its thread's followers are still at `from`.
 pub(crate) fn copy_mentions(store: &mut Overlay<'_>, from: MessageKey<'_>, to: MessageKey<'_>) -> Result<()> {
     if let Some(named) = mentions::named_by(store, from)? {
         store.put(mentioned_by(to.0, to.1), encode(&named));
         for user in &named {
             store.copy(&mention(user, from.0, from.1), mention(user, to.0, to.1))?;
-            if Standing::of(store, user, from.0.clone())?.item(from.1)?.is_none() {
-                marks::set_done(store, user, to.1, true)?;
-            }
         }
     }
     store.copy(&keys::for_all(from.0).key(from.1), keys::for_all(to.0).key(to.1))?;
@@ -56,24 +51,15 @@ pub(crate) fn move_marks(store: &mut Overlay<'_>, from: Timestamp, to: Timestamp
 pub(crate) struct MovingThread<'a> {
     pub(crate) from: MessageKey<'a>,
     pub(crate) to: MessageKey<'a>,
-    /// The former id of each reply, and whether the channel shows it. The oldest comes first.
-    pub(crate) replies: Vec<(Timestamp, bool)>,
+    /// The former ids of the replies, the oldest first.
+    pub(crate) replies: &'a [Timestamp],
 }
 
 impl MovingThread<'_> {
     /// The new position that has passed the same replies. The position 0 stands for none, and stays.
     fn position(&self, old: Timestamp) -> Timestamp {
-        let passed = self.replies.partition_point(|(id, _)| *id <= old) as u64;
+        let passed = self.replies.partition_point(|id| *id <= old) as u64;
         if old == Timestamp(0) { old } else { Timestamp(self.to.1.0 + passed) }
-    }
-
-    /// Moves a position in the thread past the next replies that the user has read in the former channel.
-    fn past_shown(&self, store: &Overlay<'_>, user: &UserName, follow: &Follow) -> Result<Timestamp> {
-        let read_in_channel = Standing::of(store, user, self.from.0.clone())?.read;
-        let start = follow.new_after().unwrap_or(follow.read);
-        let rest = self.replies.iter().skip_while(|(id, _)| *id <= start);
-        let read = rest.take_while(|(id, is_shown)| *is_shown && *id <= read_in_channel);
-        Ok(read.last().map_or(follow.read, |(id, _)| *id))
     }
 
     pub(crate) fn move_followers(&self, store: &mut Overlay<'_>) -> Result<()> {
@@ -83,7 +69,7 @@ impl MovingThread<'_> {
             let old = follows::of(store, user, from.1)?;
             let new = Follow {
                 after: old.after.map(|after| self.position(after)),
-                read: self.position(self.past_shown(store, user, &old)?),
+                read: self.position(old.read),
                 ended_at: self.position(old.ended_at),
                 active_at: old.active_at,
             };

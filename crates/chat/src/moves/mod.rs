@@ -93,20 +93,17 @@ impl Operation for MoveThread {
         let rules::Allowed { source, thread, has_words_of_others } =
             self.check(context.store, context.user, Some(context.wall))?;
         let first = Timestamp(context.at.0 - MOVED_REPLIES_MAX as u64);
-        let places = || thread.iter().zip((first.0..).map(|id| (&self.channel, Timestamp(id))));
 
-        for (one, to) in places() {
-            inbox_moves::copy_mentions(context.store, one.key(), to)?;
-        }
-        let replies = thread.iter().filter_map(|one| Some((one.message.id, notes::thread(&one.notes)?.1))).collect();
-        MovingThread { from: (&source, self.id), to: (&self.channel, first), replies }.move_followers(context.store)?;
+        let former_ids = Vec::from_iter(thread.iter().map(|one| one.message.id));
+        let moving = MovingThread { from: (&source, self.id), to: (&self.channel, first), replies: &former_ids[1..] };
+        moving.move_followers(context.store)?;
 
-        for (one, to) in places() {
+        for (one, to) in thread.iter().zip((first.0..).map(|id| (&self.channel, Timestamp(id)))) {
             copy(context.store, one, to, first)?;
             remove(context.store, one, to.1)?;
             context.messages.add_moved(&self.channel, to.1, &one.message);
         }
-        blocks::remove(context.store, &Vec::from_iter(thread.iter().map(|one| one.message.id)))?;
+        blocks::remove(context.store, &former_ids)?;
 
         if has_words_of_others {
             audit::add(context, AccountChange::Channel { channel: source.clone(), act: ChannelAct::ThreadMoved })?;
@@ -154,6 +151,7 @@ fn copy(store: &mut Overlay<'_>, one: &Moving, to: MessageKey<'_>, first: Timest
     store.put(listed, Vec::new());
 
     stars::copy(store, from, to)?;
+    inbox_moves::copy_mentions(store, from, to)?;
     inbox_moves::move_marks(store, from.1, id)
 }
 

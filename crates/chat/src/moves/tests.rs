@@ -162,12 +162,12 @@ fn no_record_stays_under_a_former_id_but_the_way_to_the_new_one() {
 }
 
 #[test]
-fn mentions_and_replies_that_were_seen_do_not_return_to_the_inbox() {
+fn items_that_are_done_or_were_read_in_the_thread_do_not_return_to_the_inbox() {
     let mut cluster = with_plans();
     let id = cluster.posts_text("ada", "@bob @eve Which cover?");
-    let read = cluster.replies("ada", id, "The tulip?");
+    let read = cluster.replies("ada", id, "@bob The tulip?");
     cluster.replies("ada", id, "Or the lark?");
-    cluster.reads_general("bob", id);
+    cluster.by("bob", MarkItems { ids: vec![id], mark: Mark::Done, is_on: true }).expect("done");
     cluster.by("bob", MarkThreadRead { thread: id, id: read }).expect("read");
     cluster.by("eve", FollowThread { thread: id, is_followed: false }).expect("unfollowed");
 

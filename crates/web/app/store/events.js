@@ -30,12 +30,22 @@ import {
 import { mayBeForMe, mentionsMe } from "./mentions.js";
 import { hearOfChange, hearOfPiece, hearOfReply, isInChannel } from "./messages.js";
 import { learnPerson, refreshPerson, UNSET } from "./people.js";
-import { confirmed, hasOnCall, isGuest, isShared, loadSession, loadTeam, me, restart } from "./session.js";
+import {
+  confirmed,
+  hasOnCall,
+  isGuest,
+  isOwnWriting,
+  isShared,
+  loadSession,
+  loadTeam,
+  me,
+  restart,
+} from "./session.js";
 import { endTyping } from "./signals.js";
 import { arrivesWith } from "./streams.js";
-import { renewThreadStates } from "./thread-reads.js";
+import { lastReplies, renewThreadStates } from "./thread-reads.js";
 import { addMessage, countArrival, dropTimelines, resetTimelines } from "./timelines.js";
-import { hasUnread, hearOfMention, hearOfNewest, hearOfRead, markRead } from "./unread.js";
+import { findNewest, hasUnread, hearOfMention, hearOfNewest, hearOfRead, markRead } from "./unread.js";
 /** @import { Channel, Event, Message } from "../api/types.js" */
 
 /** `isArrival`: the event brings a whole new message. @typedef {Event & { isArrival: boolean }} Heard */
@@ -78,8 +88,10 @@ function hearPost(message) {
   if (isInChannel(message)) {
     hearOfNewest(key, id);
     if (channels.peek(key)?.closed) patchChannel({ name: key, closed: false });
+  } else if (thread && user !== me() && isJoined(key)) {
+    lastReplies.value = new Map(lastReplies.peek()).set(thread, { channel: key, last: id });
   }
-  if (user !== me() || thread || !isJoinedCurrent()) return;
+  if (!isOwnWriting(message) || thread || !isJoinedCurrent()) return;
   if (!isUnreadKnown(key)) skipUnread(key, true);
   else if (wasRead) markRead(key, id);
 }
@@ -134,7 +146,7 @@ function hearChannel(event, channel) {
     dropTimelines(key);
   } else if (type === "messages_moved") {
     if (event.moved_out) hearOfChange(event.moved_out);
-    else if (isJoined(key)) loadJoined();
+    else if (!isShared()) findNewest(key);
     resetTimelines(key);
   } else if (type === "messages_imported" && !importing.has(key)) {
     importing.add(key);

@@ -2,7 +2,7 @@
 
 import { isJoined } from "./joined.js";
 import { readPage } from "./messages.js";
-import { me } from "./session.js";
+import { isOwnWriting } from "./session.js";
 import { hasUnread, justBefore, markRead, markUnread, mentionsIn, readUpTo, sendPositions } from "./unread.js";
 
 const UNREAD_MAX = 100;
@@ -21,7 +21,7 @@ export async function readThrough(key, done) {
   // The user may have marked a message as unread meanwhile.
   if (!page?.messages.length || page.has_more || readUpTo(key) < after) return;
   const { messages } = page;
-  if (!messages.every(({ id, user, deleted_at }) => user === me() || deleted_at || done.includes(id))) return;
+  if (!messages.every((one) => isOwnWriting(one) || one.deleted_at || done.includes(one.id))) return;
   for (const { id } of messages) if (done.includes(id)) passed.add(id);
   markRead(key, messages[messages.length - 1].id);
 }

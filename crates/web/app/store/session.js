@@ -183,3 +183,9 @@ addEventListener("pageshow", ({ persisted }) => {
   if (isSealed()) location.reload();
   else if (wasSignedIn) followSignOut();
 });
+
+/**
+ * Whether the user has written a message, and so has read it. A member's webhook posts under their account, with a name.
+ * @param {{ user: string, extras?: { username?: unknown } | null } | null | undefined} message
+ */
+export const isOwnWriting = (message) => message?.user === me() && typeof message.extras?.username !== "string";

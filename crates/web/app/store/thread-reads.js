@@ -14,10 +14,16 @@ import { idAt, readUpTo } from "./unread.js";
 export const visitedFrom = new Table();
 /** The positions that this tab has stored. @type {Table<string>} */
 export const threadReads = new Table();
+/** The newest reply of others in each thread, as events and "All unread" have told it. */
+export const lastReplies = signal(/** @type {Map<string, { channel: string, last: string }>} */ (new Map()));
 /** Null if the server has refused. @type {Table<ThreadState | null>} */
 const states = new Table();
 /** The threads whose state is current, or is being read. */
 const asked = signal(/** @type {Set<string>} */ (new Set()));
+
+/** Whether neither position has passed a reply. @param {string} thread @param {{ channel: string, last: string }} reply */
+export const isUnreadReply = (thread, { channel, last }) =>
+  last > readUpTo(channel) && last > (threadReads.get(thread) ?? "");
 
 /** Another device may have read a thread, or followed it. Each thread on the screen is then read again. */
 export const renewThreadStates = () => void (asked.value = new Set());

@@ -3,7 +3,7 @@
 import { signal } from "../lib/signal.js";
 import { countMessages, learnPosted, reread, sweepMessages } from "./messages.js";
 import { need } from "./named.js";
-import { me } from "./session.js";
+import { isOwnWriting } from "./session.js";
 import { Timeline } from "./timeline.js";
 /** @import { Message } from "../api/types.js" */
 
@@ -107,7 +107,7 @@ export function addMessage(message, receipt) {
 /** @param {Message} message */
 export function countArrival(message) {
   for (const timeline of timelines.values()) {
-    if (message.user !== me() && timeline.shows(message)) timeline.arrivals.value += 1;
+    if (!isOwnWriting(message) && timeline.shows(message)) timeline.arrivals.value += 1;
   }
 }
 

@@ -144,9 +144,14 @@ export async function passUnshown(key, id) {
 /** Call it before a request for the user's conversations leaves. Gives the function that takes the answer. */
 export function expectUnread() {
   const learnPositions = positions.expect();
+  const newestBefore = new Map(unread.keys().map((key) => [key, unread.peek(key)?.newest]));
   return (/** @type {(Unread & Told & { name: string })[]} */ conversations, /** @type {boolean} */ isWhole) => {
     learnPositions(conversations, isWhole);
-    for (const one of conversations) learnNews(one.name, one);
+    for (const one of conversations) {
+      // The newest message may have moved away or expired. Only an event since the request can know a later one.
+      if (unread.peek(one.name)?.newest === newestBefore.get(one.name)) change(one.name, { newest: one.newest });
+      learnNews(one.name, one);
+    }
   };
 }
 

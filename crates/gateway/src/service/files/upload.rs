@@ -6,7 +6,6 @@ use super::{PATIENCE, POLL, RETRY, refused};
 use crate::error::ServiceError;
 use crate::headers::fresh_key;
 use crate::service::ClientService;
-use anstream::adapter::strip_str;
 use bytes::{Bytes, BytesMut};
 use futures_util::future::join_all;
 use lockstep_actors::files::{FileAnswer, FileRequest};
@@ -53,11 +52,24 @@ struct Transfer {
     receivers: RefCell<Vec<Address>>,
 }
 
-/// `None` for a binary file. The colour codes of a log are removed, because they would stick to the next word.
+/// `None` for a binary file.
 fn searchable_text(bytes: &[u8]) -> Option<FileText> {
     // UTF-16 takes two bytes for each byte of an ASCII text.
-    let text = FileText::beginning_of(&encodings::lossy(&bytes[..bytes.len().min(2 * FILE_TEXT_BYTES_MAX)]))?;
-    FileText::new(&strip_str(text.as_str()).to_string()).ok()
+    let decoded = encodings::lossy(&bytes[..bytes.len().min(2 * FILE_TEXT_BYTES_MAX)]);
+    FileText::beginning_of(&without_colours(&decoded))
+}
+
+/// The colour codes of a log would stick to the next word. A terminal's parser would also drop all text after a cut code.
+fn without_colours(text: &str) -> String {
+    let mut parts = text.split("\x1b[");
+    let mut plain = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        match part.trim_start_matches(|sign| matches!(sign, '0'..=';')).strip_prefix(['m', 'K']) {
+            Some(rest) => plain.push_str(rest),
+            None => plain.extend([" ", part]),
+        }
+    }
+    plain
 }
 
 /// A task is outside of its request's wall, so it gets its own.

@@ -14,7 +14,7 @@ import {
 import { isJoined } from "../../store/joined.js";
 import { mentionsMe } from "../../store/mentions.js";
 import { heldMessage, isGone, peekMessage } from "../../store/messages.js";
-import { me } from "../../store/session.js";
+import { isOwnWriting } from "../../store/session.js";
 import { isGrowing } from "../../store/streams.js";
 import { newRepliesAfter, visitedFrom } from "../../store/thread-reads.js";
 import {
@@ -32,7 +32,7 @@ import { isWatching } from "./watching.js";
 /** @import { Timeline } from "../../store/timeline.js" */
 
 /** Own and deleted messages are never new. @param {string} id */
-const isOld = (id) => peekMessage(id)?.user === me() || isGone(id);
+const isOld = (id) => isOwnWriting(peekMessage(id)) || isGone(id);
 
 export class Marker {
   /** The line stands behind this id, until the user leaves. */

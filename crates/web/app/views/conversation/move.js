@@ -4,7 +4,7 @@ import { ApiError, request } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { plural, t } from "../../lib/language.js";
-import { isPrivate, labelOf } from "../../store/channels.js";
+import { isPrivate, labelOf, titleOf } from "../../store/channels.js";
 import { countReplies } from "../../store/messages.js";
 import { channelLine, matchWithPrivate } from "../channels/matches.js";
 import { whyClosed } from "../channels/rights.js";
@@ -58,18 +58,25 @@ function Move({ message, close }) {
   const [target, setTarget] = useState("");
   /** @type {typeof matchWithPrivate} */
   const find = async (...typed) =>
-    (await matchWithPrivate(...typed)).filter(({ value }) =>
-      ![message.channel, target].includes(value) && !whyClosed(value)
-    );
+    (await matchWithPrivate(...typed)).filter(({ value }) => value !== message.channel && !whyClosed(value));
 
-  const send = async () => {
-    if (!target) throw new Error(t("Choose a channel from the list first."));
-    const id = await moveTo(message, target);
+  /** @param {string} typed */
+  const named = async (typed) => {
+    const name = typed.trim().replace(/^#/, "").toLowerCase();
+    const matches = name ? await find(name, new AbortController().signal) : [];
+    return matches.find(({ value }) => titleOf(value).toLowerCase() === name)?.value;
+  };
+
+  /** @param {Record<string, string>} fields */
+  const send = async (fields) => {
+    const to = target || await named(fields.channel);
+    if (!to) throw new Error(t("Choose a channel from the list first."));
+    const id = await moveTo(message, to);
     if (!id) return;
 
     close();
-    const undo = () => attempt(moveTo({ id, channel: target }, message.channel));
-    toast(t("Moved to {channel}", { channel: labelOf(target) }), { undo });
+    const undo = () => attempt(moveTo({ id, channel: to }, message.channel));
+    toast(t("Moved to {channel}", { channel: labelOf(to) }), { undo });
   };
 
   const count = countReplies(message);
@@ -79,7 +86,7 @@ function Move({ message, close }) {
     { action: t("Move|a thread"), cancel: close, send },
     h(
       Combobox,
-      { ...field, autofocus: true, find, onPick: setTarget, onErase: () => setTarget("") },
+      { ...field, autofocus: true, find, hidden: [target], onPick: setTarget, onErase: () => setTarget("") },
       target && h("span", { class: "pick channel-pick" }, channelLine(target)),
     ),
     target && h(GuestLine, { channel: target }),

@@ -4,11 +4,13 @@ import { h, memo } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { showClock } from "../../lib/time.js";
-import { channel as channelOf } from "../../store/channels.js";
+import { channel as channelOf, labelOf } from "../../store/channels.js";
 import { connection } from "../../store/connection.js";
 import { draft, setDraft } from "../../store/drafts.js";
+import { message as messageOf, movedTo } from "../../store/messages.js";
 import { discard, isHeldUp, isSafe, stopTrying, tryAgain } from "../../store/outbox.js";
 import { nameOf, people } from "../../store/people.js";
+import { channelPath, go } from "../../store/router.js";
 import { namesOf } from "../../store/unsent-file.js";
 import { editable, typed } from "../../text/escape.js";
 import { withUsernames } from "../../text/typed-names.js";
@@ -69,11 +71,28 @@ function waiting(entry) {
   return h("p", { class: "status" }, icon("clock"), h("span", { class: "grow" }, words, " ", wayOut(entry)));
 }
 
+/** The thread's new channel has other readers, so the text goes into its draft, and is not sent. @param {Entry} entry */
+function followButton(entry) {
+  const { thread, text, attached = [], fields } = entry;
+  const first = thread && !attached.length && !fields && !messageOf(thread) && movedTo(thread);
+  if (!first || first.channel === entry.channel) return null;
+
+  const onClick = () => {
+    const place = { channel: first.channel, thread: first.id };
+    setDraft(place, { text: [draft(place).text, editable(text)].filter(Boolean).join("\n") });
+    discard(entry);
+    go(channelPath(first.channel, first.id, first.id));
+  };
+  const label = t("Continue in {channel}", { channel: labelOf(first.channel) });
+  return h("button", { type: "button", class: "button s", onClick }, icon("thread"), label);
+}
+
 /** "Edit" moves the text into the composer, so it needs one that takes text. @param {Entry} entry @param {boolean} canEdit */
 const failed = (entry, canEdit) => [
   h("p", { class: "status", role: "alert" }, icon("warning"), h("span", { class: "grow" }, entry.reason)),
   h("div", { class: "row" }, [
-    h("button", { type: "button", class: "button s", onClick: () => tryAgain(entry) }, icon("retry"), t("Try again")),
+    followButton(entry) ??
+      h("button", { type: "button", class: "button s", onClick: () => tryAgain(entry) }, icon("retry"), t("Try again")),
     canEdit && h("button", { type: "button", class: "button s", onClick: () => edit(entry) }, t("Edit")),
     h("button", { type: "button", class: "button s", onClick: () => copyText(wholeText(entry)) }, t("Copy text")),
     h("button", { type: "button", class: "button s", onClick: () => askToDiscard(entry) }, t("Discard")),

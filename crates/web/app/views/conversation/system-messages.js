@@ -24,7 +24,7 @@ function tellOfMove(key, thread, name) {
   if (first.channel === key) return null;
 
   const text = t("{name} moved a thread to {channel}", { name, channel: labelOf(first.channel) });
-  return ["thread", h("a", { href: channelPath(first.channel, first.id, first.id) }, text)];
+  return ["thread", h("a", { class: "link", href: channelPath(first.channel, first.id, first.id) }, text)];
 }
 
 /** Null for a type of a later release. @param {string} key @param {SystemMessage} message @returns {[IconName, Child] | null} */

@@ -2,7 +2,7 @@
 
 import { get } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
-import { useState } from "../../lib/hooks.js";
+import { useEffect, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { plural, t } from "../../lib/language.js";
 import { resets } from "../../store/connection.js";
@@ -11,8 +11,8 @@ import { isJoined } from "../../store/joined.js";
 import { countReplies, isGone, message, readPage, removals } from "../../store/messages.js";
 import { channelPath } from "../../store/router.js";
 import { isShared } from "../../store/session.js";
-import { threadReads } from "../../store/thread-reads.js";
-import { justBefore, readUpTo } from "../../store/unread.js";
+import { isUnreadReply, lastReplies } from "../../store/thread-reads.js";
+import { justBefore } from "../../store/unread.js";
 import { Loading, useLoad } from "../ui/loading.js";
 import { useSteady } from "../ui/steady.js";
 import { useWatch } from "../ui/watch.js";
@@ -61,9 +61,11 @@ export function useUnreadThreads() {
   const list = useLoad("", read);
   useWatch(changesThreads, list.reload);
 
-  const listed = (list.value?.threads ?? []).filter(({ channel, thread, last }) =>
-    last > readUpTo(channel) && last > (threadReads.get(thread) ?? "")
-  );
+  useEffect(() => {
+    if (list.value) lastReplies.value = new Map(list.value.threads.map((one) => [one.thread, one]));
+  }, [list.value]);
+
+  const listed = (list.value?.threads ?? []).filter((one) => isUnreadReply(one.thread, one));
   /** @type {Map<string, UnreadThread[]>} */
   const byChannel = new Map();
   for (const one of withInbox(listed)) {

@@ -6,12 +6,13 @@ import { useEffect, useRef } from "../../lib/hooks.js";
 import { icon, logo } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { computed } from "../../lib/signal.js";
-import { newItems, summary } from "../../store/inbox.js";
+import { levelOf, newItems, summary } from "../../store/inbox.js";
 import { later } from "../../store/later.js";
 import { nameOf, person } from "../../store/people.js";
 import { showsOnlyUnread } from "../../store/preferences.js";
 import { isPaused } from "../../store/quiet.js";
 import { hasOnCall, isShared, me, session, teamName } from "../../store/session.js";
+import { isUnreadReply, lastReplies } from "../../store/thread-reads.js";
 import { sections, sidebarKeys } from "../../store/sidebar.js";
 import { InstallOffer } from "../account/install.js";
 import { onCallViews } from "../alerts/entrance.js";
@@ -53,9 +54,14 @@ const Sections = () =>
   );
 
 const UnreadRow = () =>
-  h(ScreenRow, { screen: "unread", sign: "unread", label: t("All unread"), isUnread: hasBoldRow.value });
+  h(ScreenRow, { screen: "unread", sign: "unread", label: t("All unread"), isUnread: hasAnyUnread.value });
 
-const hasBoldRow = computed(() => sidebarKeys().some(isBold));
+const hasAnyUnread = computed(() => {
+  const keys = sidebarKeys();
+  const isShown = (/** @type {string} */ key) => keys.includes(key) && levelOf(key) !== "mute";
+  return keys.some(isBold) ||
+    [...lastReplies.value].some(([id, one]) => isUnreadReply(id, one) && isShown(one.channel));
+});
 
 /** Without it, the hidden conversations would seem lost. */
 const FilterNote = () =>
