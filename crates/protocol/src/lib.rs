@@ -1,6 +1,78 @@
-//! The replication protocol of Lockstep, as pure state machines: an input in, effects out.
+//! The replication protocol of Lockstep. It keeps the same data on several machines, and continues when some of them fail.
+//!
+//! Three algorithms work together. Two-phase commit replicates writes while the set of machines stays the same. When a
+//! machine fails, a Bully election picks a candidate, and Paxos decides which machines continue.
+//!
+//! # Roles and views
+//!
+//! A *data node* stores all data. Clients talk to a *gateway*, which stores nothing and passes their requests on. A *witness*
+//! is a small process that stores no messages, and only votes when the cluster changes.
+//!
+//! The *view* is the numbered configuration that the cluster has agreed on. It lists the data nodes that take part, which are
+//! called *replicas*, and the witnesses. It also names one replica as the *primary*, which orders all writes. For example:
+//!
+//! ```text
+//! view 7: primary 3, replicas 1 2 3, witnesses a b
+//! ```
+//!
+//! # Writes: two-phase commit within a view
+//!
+//! The primary locks the channels of the waiting writes, and packs these writes into one *entry* of its log. Then:
+//!
+//! ```text
+//! primary                          every replica, including the primary
+//!    | -- Prepare(entry) ------------> | takes the locks, and flushes the entry to its disk
+//!    | <-------------------- Vote ---- |
+//!    | -- Commit, after ALL votes ---> | releases the locks, and applies the entry to its store
+//!    | <--------------- Committed ---- |
+//!    | answers the clients
+//! ```
+//!
+//! Raft commits an entry once a majority has it. Lockstep waits for every replica of the view. So each replica has every
+//! confirmed write, and a single surviving one has all the data. The price is that one silent replica stops all writes, and
+//! that two-phase commit alone stays blocked if its primary dies. In both cases the cluster needs a new view.
+//!
+//! # Failures: Bully picks a candidate
+//!
+//! Replicas and witnesses send heartbeats to the primary. If a replica or a witness falls silent, the primary is the
+//! *candidate*: the node that proposes the next view. If the primary falls silent, the other replicas hold a Bully election,
+//! in which the live replica with the highest id becomes the candidate. Any replica will do, because none lacks a
+//! committed entry.
+//!
+//! The election only keeps nodes from competing, and safety does not depend on it. A silent node may merely be cut off, so
+//! each side of a network partition can elect a candidate of its own.
+//!
+//! # Agreement: Paxos decides the next view
+//!
+//! One instance of Paxos decides view `n + 1`. Its *voters* are the replicas and witnesses of view `n`. A *quorum* is more than
+//! half of them, or exactly half including the primary, so any two quorums share a voter.
+//!
+//! 1. The candidate chooses a *ballot*, a number that no other attempt has. It asks the voters to *promise* that they will
+//!    ignore lower ballots. Each voter replies with the view that it has already accepted, if any.
+//! 2. With promises from a quorum, the candidate proposes a view. If voters have reported accepted views, it must propose
+//!    the one with the highest ballot, because that view may be decided already. Otherwise it proposes the voters that
+//!    have replied, with itself as the primary.
+//! 3. The view is decided once a quorum has *accepted* it durably.
+//!
+//! So at most one side of a partition gets a next view. The old primary cannot continue beside it: a replica that has accepted
+//! a view no longer votes on entries of the old one, and a commit needs every replica's vote.
+//!
+//! Suppose that nodes 2 and 3 of view 7 fail. Node 1 wins the election. With the witnesses it has three of the five votes, so
+//! it decides view 8, with itself as the only replica. This is why witnesses exist. Node 1 cannot know whether the last
+//! entries in its log were committed, so it commits them again in view 8. Then it serves clients. A gateway repeats an
+//! unanswered write with the same *idempotency key*, by which the new primary recognises a write that has taken effect.
+//!
+//! # Reads and returning nodes
+//!
+//! The primary answers reads from its own store. It first asks a quorum whether its view still holds, because it may have been
+//! replaced without knowing it. No lease is involved, so a wrong clock cannot cause a stale read.
+//!
+//! A new or returning node copies the entries that it lacks, or the whole store, while the cluster keeps serving. The primary
+//! pauses writes for the last round of that copy, and then proposes a view that includes the node.
 //!
 //! # The contract
+//!
+//! This crate does no I/O. It holds the protocol as state machines, which the crate `lockstep-actors` and the simulator drive.
 //!
 //! - A [`machine::Machine`] takes inputs and returns [`machine::Effects`], which must be carried out in order.
 //! - Durability is explicit: a machine asks the storage to write, and learns later that the write is flushed. A yes
