@@ -5,6 +5,7 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import closing
 from functools import partial
+from itertools import count
 from pathlib import Path
 from statistics import median
 
@@ -22,13 +23,16 @@ QUICK_SCALE = 0.05
 # The other client posts for this time before a measurement, and after a kill.
 MARGIN_SECONDS = 0.5
 LARGE = "channel-0"
+CHANNELS = (f"threads-{serial}" for serial in count())
 
 
 class Thread:
-    """A thread that moves back and forth between two channels."""
+    """A new thread in two channels of its own. A thread that has moved before lies in fewer blocks, and moves faster."""
 
     def __init__(self, admin: Client, replies: int) -> None:
-        self.admin, self.channel, self.other = admin, "left", "right"
+        self.admin, self.channel, self.other = admin, next(CHANNELS), next(CHANNELS)
+        for channel in (self.channel, self.other):
+            admin.put(f"/v1/channels/{channel}")
         self.texts = [f"Note {serial}" for serial in range(1 + replies)]
         self.root = admin.write(self.channel, self.texts[0])
         for text in self.texts[1:]:
@@ -74,9 +78,10 @@ def _kill(demo: Demo, node: int, thread: Thread | None = None, delay_ms: float =
     return move.result() if move else 0
 
 
-def _moves(demo: Demo, thread: Thread, token: str) -> list[list[str]]:
+def _moves(demo: Demo, new_thread: Callable[[], Thread], token: str) -> list[list[str]]:
     samples = []
     for _ in range(MOVES):
+        thread = new_thread()
         move_ms, post_ms = _beside_posts(token, thread.move)
         thread.check()
         samples.append((move_ms, post_ms, _beside_posts(token, partial(time.sleep, move_ms / 1000))[1]))
@@ -86,7 +91,7 @@ def _moves(demo: Demo, thread: Thread, token: str) -> list[list[str]]:
 
     for role, is_primary in {"a secondary": False, "the primary": True}.items():
         say(f"kills {role}")
-        node = demo.node(is_primary)
+        thread, node = new_thread(), demo.node(is_primary)
         figures = _beside_posts(token, partial(_kill, demo, node, thread, median(columns[0]) / 2))
         thread.check()
         demo.restart(node)
@@ -149,9 +154,8 @@ def compare(program: Path, folder: Path, scale: float) -> str:
         with closing(Client(GATEWAY_PORT, tokens[0])) as admin:
             with closing(Client(GATEWAY_PORT, tokens[1])) as outsider:
                 channels = _channels(admin, outsider, 4 * fifth)
-            for channel in ("left", "right", "today"):
-                admin.put(f"/v1/channels/{channel}")
-            moves = _moves(demo, Thread(admin, round(1_000 * scale)), tokens[1])
+            admin.put("/v1/channels/today")
+            moves = _moves(demo, partial(Thread, admin, round(1_000 * scale)), tokens[1])
     return table(["request", "time", "longest post meanwhile", "the same without a move"], moves + channels)
 
 

@@ -82,7 +82,7 @@ fn a_reply_that_meets_a_move_continues_in_the_new_channel() {
     team.ada.type_keys("Half a thought");
 
     team.ask("POST", &format!("/v1/messages/{id}/move"), &json!({ "channel": "elsewhere" }));
-    team.ada.type_keys(ENTER);
+    team.ada.type_keys(&ENTER.to_string());
     team.ada.click(button("Continue in #elsewhere"));
     team.until("the draft", r#"return one("composer", one("thread"))?.innerText === "Half a thought""#);
 }

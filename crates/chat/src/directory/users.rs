@@ -19,6 +19,7 @@ use crate::types::time::Timestamp;
 use lockstep_text::fold;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+use xxhash_rust::xxh3::xxh3_64;
 
 /// Sent between processes: add new variants at the end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -76,33 +77,43 @@ pub struct FindUsers {
 /// The handle, and the folded shown name and handle.
 type Names = TextRows<3>;
 
-fn add_row(rows: &mut Names, user: &UserName, folded: Option<[String; 2]>) {
-    if let Some([shown, handle]) = folded {
-        rows.push([user.as_str(), &shown, &handle]);
-    }
-}
+/// The memo keeps the names of about this many neighbouring accounts together.
+const CHUNK_USERS: u64 = 64;
 
 impl FindUsers {
-    /// The folded shown name and handle, if the filter admits the account.
-    fn folded_names(&self, profile: &Profile) -> Option<[String; 2]> {
+    fn add_names(&self, names: &mut Names, profile: &Profile) {
         let handle = profile.account.user.as_str();
         let shown = profile.account.display_name.as_ref().map_or(handle, Label::as_str);
-        self.filter.admits(profile).then(|| [shown, handle].map(fold))
+        if self.filter.admits(profile) {
+            names.push([handle, &fold(shown), &fold(handle)]);
+        }
     }
 
-    /// The memo also keeps the names of each account, so after a change only that account is read again.
+    /// After a change, only one chunk is read again. Hashes choose its bounds, so a new account shifts no other chunk.
     fn names_of_everybody(&self, store: &Overlay<'_>) -> Result<Names> {
-        let filter = format!("{:?}", self.filter);
-        let with_filter = |name: &str| [name, &filter].join("\0");
-        memo::recall(store.memo(), (Fact::PeopleNames, with_filter(PEOPLE).as_str()), || {
-            let mut rows = Names::default();
-            for user in scan::all(store.kv(), &keys::accounts(None), |key, _| keys::name_of(key, 0, UserName::new))? {
-                let read = || Ok(Profile::find(store, &user)?.and_then(|found| self.folded_names(&found.public())));
-                let own: Result<_> =
-                    memo::recall(store.memo(), (Fact::PersonNames, &*with_filter(user.as_str())), read);
-                add_row(&mut rows, &user, own?);
+        let name = format!("{PEOPLE}\0{:?}", self.filter);
+        memo::recall(store.memo(), (Fact::PeopleNames, name.as_str()), || {
+            let users = scan::all(store.kv(), &keys::accounts(None), |key, _| keys::name_of(key, 0, UserName::new))?;
+            let mut names = Names::default();
+            for chunk in users.chunk_by(|_, next| !xxh3_64(next.as_str().as_bytes()).is_multiple_of(CHUNK_USERS)) {
+                names.append(&self.names_of_chunk(store, chunk)?);
             }
-            Ok(rows)
+            Ok(names)
+        })
+    }
+
+    /// The stamps of the handles show a changed or new account, and the count in the name shows a deleted one.
+    fn names_of_chunk(&self, store: &Overlay<'_>, users: &[UserName]) -> Result<Names> {
+        let handles = Vec::from_iter(users.iter().map(UserName::as_str));
+        let name = format!("{}\0{:?} {}", handles.first().unwrap_or(&""), self.filter, handles.len());
+        memo::recall_with(store.memo(), (Fact::ChunkOfPeopleNames, &name), &handles, || {
+            let mut names = Names::default();
+            for user in users {
+                if let Some(profile) = Profile::find(store, user)? {
+                    self.add_names(&mut names, &profile.public());
+                }
+            }
+            Ok(names)
         })
     }
 
@@ -150,9 +161,7 @@ impl Read for FindUsers {
         let known = self.known(store, reader)?;
         let mut named = self.named_profiles(store)?;
         let mut rows = if self.names.is_some() { Names::default() } else { self.names_of_everybody(store)? };
-        for (user, profile) in &named {
-            add_row(&mut rows, user, self.folded_names(profile));
-        }
+        named.values().for_each(|profile| self.add_names(&mut rows, profile));
 
         // Both lists are sorted by handle.
         let members = self.members(store)?;

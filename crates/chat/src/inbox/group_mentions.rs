@@ -11,6 +11,7 @@ use crate::table::keys::{LAST_OF_VERSION_11, id_of, last_group_mention};
 use crate::table::kv::{Direction, Result};
 use crate::table::overlay::{Overlay, encode};
 use crate::table::{notes, scan};
+use crate::types::model::MessageKey;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::old_rule::OldRule;
 use crate::types::time::Timestamp;
@@ -54,7 +55,7 @@ pub(crate) fn set(
     Ok(())
 }
 
-fn put(store: &mut Overlay<'_>, (channel, id): (&ChannelName, Timestamp), mentioned: &Mentioned) {
+fn put(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>, mentioned: &Mentioned) {
     for group in &mentioned.groups {
         store.put(keys::of_group(group, channel).key(id), Vec::new());
     }
@@ -62,7 +63,7 @@ fn put(store: &mut Overlay<'_>, (channel, id): (&ChannelName, Timestamp), mentio
 }
 
 /// The record never decreases, although an edit can add a mention to an older message.
-fn raise_last(store: &mut Overlay<'_>, (channel, id): (&ChannelName, Timestamp)) -> Result<()> {
+fn raise_last(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<()> {
     let last = last_group_mention(channel);
     if store.read::<Timestamp>(&last)? < Some(id) {
         store.put(last, encode(&id));
@@ -70,9 +71,9 @@ fn raise_last(store: &mut Overlay<'_>, (channel, id): (&ChannelName, Timestamp))
     Ok(())
 }
 
-/// Gives a moved message the mentions that it had under the id `from`.
-pub(super) fn copy(store: &mut Overlay<'_>, from: Timestamp, to: (&ChannelName, Timestamp)) -> Result<()> {
-    let Some(mentioned) = store.read(&keys::groups_of(from))? else { return Ok(()) };
+pub(super) fn relocate(store: &mut Overlay<'_>, from: MessageKey<'_>, to: MessageKey<'_>) -> Result<()> {
+    let Some(mentioned) = store.read(&keys::groups_of(from.1))? else { return Ok(()) };
+    remove(store, from)?;
     put(store, to, &mentioned);
     raise_last(store, to)
 }

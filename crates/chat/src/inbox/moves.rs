@@ -12,24 +12,26 @@ use crate::types::model::MessageKey;
 use crate::types::names::UserName;
 use crate::types::time::Timestamp;
 
-pub(crate) fn copy_mentions(store: &mut Overlay<'_>, from: MessageKey<'_>, to: MessageKey<'_>) -> Result<()> {
-    if let Some(named) = mentions::named_by(store, from)? {
-        store.put(mentioned_by(to.0, to.1), encode(&named));
-        for user in &named {
-            store.copy(&mention(user, from.0, from.1), mention(user, to.0, to.1))?;
+/// Moves the mentions and the marks of one message.
+pub(crate) fn relocate(store: &mut Overlay<'_>, from: MessageKey<'_>, to: MessageKey<'_>) -> Result<()> {
+    if store.rename(mentioned_by(from.0, from.1), mentioned_by(to.0, to.1))? {
+        for user in mentions::named_by(store, to)?.into_iter().flatten() {
+            store.rename(mention(&user, from.0, from.1), mention(&user, to.0, to.1))?;
         }
     }
-    store.copy(&keys::for_all(from.0).key(from.1), keys::for_all(to.0).key(to.1))?;
-    group_mentions::copy(store, from.1, to)
+    store.rename(keys::for_all(from.0).key(from.1), keys::for_all(to.0).key(to.1))?;
+    group_mentions::relocate(store, from, to)?;
+    move_marks(store, from.1, to.1)
 }
 
 /// Moves the marks of all users, and the timers of their reminders.
-pub(crate) fn move_marks(store: &mut Overlay<'_>, from: Timestamp, to: Timestamp) -> Result<()> {
+fn move_marks(store: &mut Overlay<'_>, from: Timestamp, to: Timestamp) -> Result<()> {
     let links = keys::links(from);
     for link in store.pairs(&under(&links, None))?.into_keys() {
         let key = &link[links.len()..];
+        store.delete(link.clone());
         let Some(value) = store.get(key)? else { continue };
-        marks::set(store, from, key.to_vec(), None)?;
+        store.delete(key.to_vec());
 
         // The list of reactions has the id as its value, and all others have it at the end of their keys.
         let Some(list) = key.strip_suffix(&(!from.0).to_be_bytes()) else {
@@ -82,8 +84,7 @@ impl MovingThread<'_> {
             }
         }
 
-        store.copy(&keys::followers(from.1), keys::followers(to.1))?;
-        store.delete(keys::followers(from.1));
+        store.rename(keys::followers(from.1), keys::followers(to.1))?;
         Ok(())
     }
 }

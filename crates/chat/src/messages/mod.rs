@@ -119,16 +119,22 @@ pub(crate) fn remove_records(store: &mut Overlay<'_>, (channel, id): MessageKey<
             _ => {} // The records of other notes, if any, are removed below.
         }
     }
-    if let Some(card) = store.get(&keys::host_card_of(id))? {
-        store.delete(card);
-        store.delete(keys::host_card_of(id));
-    }
+    remove_host_card(store, id)?;
     store.delete_if_present(keys::placeholder(channel, id))?;
     arrivals::removed(store, (channel, id), thread)?;
     reactions::clear(store, (channel, id))?;
     stars::clear(store, (channel, id))?;
     for key in [keys::notes(channel, id), keys::text(channel, id), keys::extras(channel, id)] {
         store.delete(key);
+    }
+    Ok(())
+}
+
+/// A code host then posts a new card instead of updating this message.
+pub(crate) fn remove_host_card(store: &mut Overlay<'_>, id: Timestamp) -> Result<()> {
+    if let Some(card) = store.get(&keys::host_card_of(id))? {
+        store.delete(card);
+        store.delete(keys::host_card_of(id));
     }
     Ok(())
 }

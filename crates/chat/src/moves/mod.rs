@@ -20,7 +20,7 @@ use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::table::{blocks, keys, notes};
-use crate::threads::{self, expired};
+use crate::threads;
 use crate::types::audit::{AccountChange, ChannelAct};
 use crate::types::events::Change;
 use crate::types::model::{Message, MessageKey};
@@ -99,8 +99,7 @@ impl Operation for MoveThread {
         moving.move_followers(context.store)?;
 
         for (one, to) in thread.iter().zip((first.0..).map(|id| (&self.channel, Timestamp(id)))) {
-            copy(context.store, one, to, first)?;
-            remove(context.store, one, to.1)?;
+            relocate(context.store, one, to, first)?;
             context.messages.add_moved(&self.channel, to.1, &one.message);
         }
         blocks::remove(context.store, &former_ids)?;
@@ -114,55 +113,64 @@ impl Operation for MoveThread {
     }
 }
 
-/// Writes the records of a message at its new place, in the thread that begins at `first`.
-fn copy(store: &mut Overlay<'_>, one: &Moving, to: MessageKey<'_>, first: Timestamp) -> Result<()> {
-    let (from, (channel, id)) = (one.key(), to);
+/// Moves the records of a message to its new place, in the thread that begins at `first`. These are the records that
+/// `messages::remove_records` removes.
+fn relocate(store: &mut Overlay<'_>, one: &Moving, to: MessageKey<'_>, first: Timestamp) -> Result<()> {
+    let from = one.key();
     let mut new_notes = vec![Note::PostedAt(one.posted_at()), Note::MovedFrom(from.1)];
     for note in &one.notes {
-        match note {
-            Note::PostedAt(_) | Note::MovedFrom(_) => continue,
-            Note::Thread { first: former, is_shown } => {
-                store.copy(&keys::reply(from.0, *former, from.1), keys::reply(channel, first, id))?;
-                if !is_shown {
-                    threads::hide(store, channel, (id, Some(Timestamp(id.0 - 1))))?;
-                }
-                new_notes.push(Note::Thread { first, is_shown: *is_shown });
-                continue;
-            }
-            Note::HasExtras => store.copy(&keys::extras(from.0, from.1), keys::extras(channel, id))?,
-            Note::HasForward => store.copy(&forwards::key(from.1), forwards::key(id))?,
-            Note::Preview(_) => store.copy(&previews::picture_key(from.1), previews::picture_key(id))?,
-            Note::HasReactions => reactions::copy(store, from, to)?,
-            Note::Files(all) => all.iter().try_for_each(|file| files::reattach(store, file.id, to))?,
-            Note::Poll(poll) => polls::copy(store, from, to, poll)?,
-            Note::EditedAt(_) | Note::DeletedAt(_) | Note::Replies { .. } | Note::DeletedReplies { .. } => {}
-            Note::NoPreview | Note::Call(_) | Note::Via(_) | Note::Streamed(..) => {}
-            // The rules refuse the first two, and only answers have the others.
-            Note::Alert(_) | Note::Growing(_) | Note::Reactions(_) | Note::Extras(_) | Note::Forward(_) => {}
-        }
-        new_notes.push(note.clone());
+        new_notes.extend(relocate_note(store, note, from, to, first)?);
     }
-    notes::put(store, channel, id, new_notes);
+    notes::put(store, to.0, to.1, new_notes);
+    store.delete(keys::notes(from.0, from.1));
+    store.delete(keys::text(from.0, from.1));
 
     // A placeholder goes with its last reply, and not by its age.
-    let is_placeholder = expired::is_placeholder(store, from)?;
-    let listed =
-        if is_placeholder { keys::placeholder(channel, id) } else { keys::moved_by_time(channel, one.posted_at(), id) };
-    store.put(listed, Vec::new());
+    if !store.rename(keys::placeholder(from.0, from.1), keys::placeholder(to.0, to.1))? {
+        store.put(keys::moved_by_time(to.0, one.posted_at(), to.1), Vec::new());
+    }
+    let former_id = notes::moved_from(&one.notes);
+    if former_id.is_some() {
+        store.delete(keys::moved_by_time(from.0, one.posted_at(), from.1));
+    }
 
-    stars::copy(store, from, to)?;
-    inbox_moves::copy_mentions(store, from, to)?;
-    inbox_moves::move_marks(store, from.1, id)
+    stars::relocate(store, from, to)?;
+    reactions::relocate(store, from, to)?;
+    inbox_moves::relocate(store, from, to)?;
+    messages::remove_host_card(store, from.1)?;
+    blocks::record_move(store, former_id, from.1, to.1)
 }
 
-/// Removes the records of a message at its former place. Its files belong to the new message already.
-fn remove(store: &mut Overlay<'_>, one: &Moving, new_id: Timestamp) -> Result<()> {
-    let (channel, id) = one.key();
-    let without_files = one.notes.iter().filter(|note| !matches!(note, Note::Files(_)));
-    notes::put(store, channel, id, without_files.cloned().collect());
-
-    messages::remove_records(store, (channel, id))?;
-    blocks::record_move(store, notes::moved_from(&one.notes), id, new_id)
+/// Moves the records that belong to a note. Returns the note for the new place.
+fn relocate_note(
+    store: &mut Overlay<'_>,
+    note: &Note,
+    from: MessageKey<'_>,
+    to: MessageKey<'_>,
+    first: Timestamp,
+) -> Result<Option<Note>> {
+    let (channel, id) = to;
+    match note {
+        Note::PostedAt(_) | Note::MovedFrom(_) => return Ok(None),
+        Note::Thread { first: former, is_shown } => {
+            store.rename(keys::reply(from.0, *former, from.1), keys::reply(channel, first, id))?;
+            if !is_shown {
+                threads::forget(store, from.0, from.1)?;
+                threads::hide(store, channel, (id, Some(Timestamp(id.0 - 1))))?;
+            }
+            return Ok(Some(Note::Thread { first, is_shown: *is_shown }));
+        }
+        Note::HasExtras => _ = store.rename(keys::extras(from.0, from.1), keys::extras(channel, id))?,
+        Note::HasForward => _ = store.rename(forwards::key(from.1), forwards::key(id))?,
+        Note::Preview(_) => _ = store.rename(previews::picture_key(from.1), previews::picture_key(id))?,
+        Note::Files(all) => all.iter().try_for_each(|file| files::reattach(store, file.id, to))?,
+        Note::Poll(poll) => polls::relocate(store, from, to, poll)?,
+        Note::EditedAt(_) | Note::DeletedAt(_) | Note::Replies { .. } | Note::DeletedReplies { .. } => {}
+        Note::HasReactions | Note::NoPreview | Note::Call(_) | Note::Via(_) | Note::Streamed(..) => {}
+        // The rules refuse the first two, and only answers have the others.
+        Note::Alert(_) | Note::Growing(_) | Note::Reactions(_) | Note::Extras(_) | Note::Forward(_) => {}
+    }
+    Ok(Some(note.clone()))
 }
 
 #[cfg(test)]

@@ -49,6 +49,19 @@ impl Cluster {
         summary.items.into_iter().map(|item| (item.id, item.reason)).collect()
     }
 
+    /// The beginnings of the keys that hold one of these ids.
+    fn records_under(&self, ids: &[Timestamp]) -> Vec<String> {
+        let has_id = |key: &&Vec<u8>| {
+            let is_in = |bytes: [u8; 8]| key.windows(8).any(|part| part == bytes);
+            // A followed thread is listed under the time of its last activity, and a segment under its first id.
+            let is_by_time =
+                [&b"No\0"[..], b"Nu\0", b"Smoved-by-time", b"h", b"m"].iter().any(|prefix| key.starts_with(prefix));
+            !is_by_time && ids.iter().any(|id| is_in(id.0.to_be_bytes()) || is_in((!id.0).to_be_bytes()))
+        };
+        let pairs = Overlay::new(&self.disk).pairs(&KeyRange::all()).expect("reads");
+        pairs.keys().filter(has_id).map(|key| key[..key.len() - 8].escape_ascii().to_string()).collect()
+    }
+
     fn opens_private(&mut self, members: &[&str]) -> ChannelName {
         let channel = numbered_channel(1).channel;
         let mut opening =
@@ -122,6 +135,7 @@ fn stars_reactions_votes_files_and_reminders_follow() {
 
     let new = cluster.moves(id, "plans");
     assert_eq!(cluster.shown(new).1, [&[Note::PostedAt(id)][..], &before, &[Note::MovedFrom(id)]].concat());
+    assert_eq!(cluster.records_under(&[id]), ["Smoved-to\\x00"]);
     let ids = |page: MessagePage| Vec::from_iter(page.messages.iter().map(|one| one.id));
     assert_eq!(cluster.read("eve", ReadStarsOf { user: user("eve"), page: page(9) }).map(ids), Ok(vec![new]));
     let reacted = cluster.read("bob", ReadReacted { user: user("bob"), limit: 9, before: None });
@@ -142,23 +156,15 @@ fn stars_reactions_votes_files_and_reminders_follow() {
 #[test]
 fn no_record_stays_under_a_former_id_but_the_way_to_the_new_one() {
     let mut cluster = with_plans();
-    let id = cluster.posts_text("bob", "@eve @channel Which cover?");
+    cluster.by("ada", add_group("ops")).expect("added");
+    let id = cluster.posts_text("bob", "@eve @ops @channel Which cover?");
     let reply = cluster.replies("eve", id, "@ada The tulip");
+    cluster.edits("eve", reply, "@ada @bob The lark");
     cluster.by("ada", Star { id: reply }).expect("starred");
     cluster.by("ada", MarkItems { ids: vec![id, reply], mark: Mark::Saved, is_on: true }).expect("saved");
     cluster.moves(id, "plans");
 
-    let has_former_id = |key: &&Vec<u8>| {
-        let is_in = |bytes: [u8; 8]| key.windows(8).any(|part| part == bytes);
-        // A followed thread is listed under the time of its last activity, and a segment under its first id.
-        let is_by_time =
-            [&b"No\0"[..], b"Nu\0", b"Smoved-by-time", b"h", b"m"].iter().any(|prefix| key.starts_with(prefix));
-        !is_by_time && [id, reply].iter().any(|id| is_in(id.0.to_be_bytes()) || is_in((!id.0).to_be_bytes()))
-    };
-    let pairs = Overlay::new(&cluster.disk).pairs(&KeyRange::all()).expect("reads");
-    let left =
-        Vec::from_iter(pairs.keys().filter(has_former_id).map(|key| key[..key.len() - 8].escape_ascii().to_string()));
-    assert_eq!(left, ["Smoved-to\\x00"; 2]);
+    assert_eq!(cluster.records_under(&[id, reply]), ["Smoved-to\\x00"; 2]);
 }
 
 #[test]

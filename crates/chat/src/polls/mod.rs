@@ -102,15 +102,17 @@ pub(crate) fn fire(context: &mut Context<'_, '_, '_>, id: Timestamp) -> Result<(
 }
 
 /// Copies the votes, and the timer of an open poll.
-pub(crate) fn copy(store: &mut Overlay<'_>, from: MessageKey<'_>, to: MessageKey<'_>, poll: &Poll) -> Result<()> {
-    if poll.closed_at.is_none()
-        && let Some(timer) = timer(to.1, &poll.terms)
-    {
-        timer.start(store);
+pub(crate) fn relocate(store: &mut Overlay<'_>, from: MessageKey<'_>, to: MessageKey<'_>, poll: &Poll) -> Result<()> {
+    if let Some((old, new)) = timer(from.1, &poll.terms).zip(timer(to.1, &poll.terms)) {
+        old.cancel(store);
+        if poll.closed_at.is_none() {
+            new.start(store);
+        }
     }
 
     for (old, vote) in store.pairs(&votes(from, None))? {
         store.put(key(to, &voter_of(&old)?), vote);
+        store.delete(old);
     }
     Ok(())
 }

@@ -121,9 +121,9 @@ pub(crate) fn set(
     Ok(Some(Update { is_changed: true, has_any: !all.is_empty() }))
 }
 
-pub(crate) fn copy(store: &mut Overlay<'_>, from: MessageKey<'_>, to: MessageKey<'_>) -> Result<()> {
-    store.copy(&keys::reactions(from.0, from.1), keys::reactions(to.0, to.1))?;
-    user_list(from).copy_to(store, to)
+pub(crate) fn relocate(store: &mut Overlay<'_>, from: MessageKey<'_>, to: MessageKey<'_>) -> Result<()> {
+    store.rename(keys::reactions(from.0, from.1), keys::reactions(to.0, to.1))?;
+    user_list(from).move_to(store, to)
 }
 
 pub(crate) fn clear(store: &mut Overlay<'_>, message: MessageKey<'_>) -> Result<()> {

@@ -434,21 +434,25 @@ fn a_run_of_deleted_messages_passes_hidden_replies_and_ends_at_a_living_thread()
 }
 
 #[test]
-fn a_search_for_a_person_reads_only_the_account_that_has_changed() {
+fn a_search_for_a_person_reads_only_the_neighbours_of_a_changed_account() {
     let mut cluster = Cluster::team(14);
-    (0..100).for_each(|number| cluster.add(&format!("p{number}"), false, 100 + number));
+    for name in (0..1_000).map(|number| format!("p{number}")) {
+        let person = Person { id: name.clone(), login: name.clone(), is_active: true, ..Person::default() };
+        let changes = vec![PersonChange::List { person, wish: user(&name), is_guest: false }];
+        cluster.operate(ChangePeople { source: Source::Scim, changes });
+    }
     let (words, window) = (Label::new("p7").ok(), Window { skip: 0, limit: 1 });
     let read = FindUsers { words, names: None, filter: UserFilter::Active, channel: None, window };
     let read = By { caller: Caller { user: user("ada"), proof: Proof::Operator }, read };
     let mut memo = Memo::new(Arc::new(Stamps::new([1; 16], 1 << 16)), memo::BYTES_MAX);
     memo.is_checked = false;
-    assert_eq!(counted(&cluster, Some(&memo), read.clone()).0.total, 11);
+    assert_eq!(counted(&cluster, Some(&memo), read.clone()).0.total, 111);
 
     cluster.operate(DisableUser { user: user("p7") });
     memo.as_of = memo.stamps.advance();
     memo.stamps.set(Part::Team, PEOPLE.as_bytes(), memo.as_of);
     memo.stamps.set(Part::Person, b"p7", memo.as_of);
     let (matches, work) = counted(&cluster, Some(&memo), read);
-    assert_eq!(matches.total, 10);
-    assert!(work.lookups < 20 && work.pairs < 110, "{work:?}");
+    assert_eq!(matches.total, 110);
+    assert!(work.lookups < 500 && work.pairs < 1_100, "{work:?}");
 }

@@ -90,13 +90,14 @@ pub(crate) fn set(
     Ok(Some((names_of(&users, &bitmap), true)))
 }
 
-pub(crate) fn copy(store: &mut Overlay<'_>, from: MessageKey<'_>, to: MessageKey<'_>) -> Result<()> {
-    let (users, _) = names(store, from, &current(store, from.0, from.1)?)?;
-    for user in users {
-        store.put(keys::user_star(to.0, &user, to.1), Vec::new());
+pub(crate) fn relocate(store: &mut Overlay<'_>, from: MessageKey<'_>, to: MessageKey<'_>) -> Result<()> {
+    user_list(from).move_to(store, to)?;
+    if store.rename(keys::stars(from.0, from.1), keys::stars(to.0, to.1))? {
+        for user in names(store, to, &current(store, to.0, to.1)?)?.0 {
+            store.rename(keys::user_star(from.0, &user, from.1), keys::user_star(to.0, &user, to.1))?;
+        }
     }
-    store.copy(&keys::stars(from.0, from.1), keys::stars(to.0, to.1))?;
-    user_list(from).copy_to(store, to)
+    Ok(())
 }
 
 pub(crate) fn clear(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<()> {

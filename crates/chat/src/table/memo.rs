@@ -73,8 +73,8 @@ pub(crate) enum Fact {
     ListedAddresses,
     /// The names by which a search finds people. Its name is `PEOPLE`, a zero byte, and the filter.
     PeopleNames,
-    /// The same for one person, whose handle takes the place of `PEOPLE`.
-    PersonNames,
+    /// See `directory/users.rs`.
+    ChunkOfPeopleNames,
     /// The names by which a search finds public channels.
     ChannelNames,
     PrivateTitles,
@@ -100,7 +100,7 @@ impl Fact {
             Self::Reach | Self::Joined | Self::JoinedGroups | Self::Closings => Part::Access,
             Self::HasLaterMarks | Self::SavedIds => Part::Saved,
             Self::PostingSpans | Self::MessagePlace => Part::PostingTimes,
-            Self::PersonNames => Part::Person,
+            Self::ChunkOfPeopleNames => Part::Person,
             Self::Mentioned => Part::Mentions,
             Self::Watching | Self::Choices | Self::NewestDone | Self::NewestPending | Self::NewestReminded => {
                 Part::Marks

@@ -149,12 +149,12 @@ impl<'a> Overlay<'a> {
         Ok(is_present)
     }
 
-    /// Does nothing if `from` is missing.
-    pub(crate) fn copy(&mut self, from: &[u8], to: Vec<u8>) -> Result<()> {
-        if let Some(value) = self.get(from)? {
-            self.put(to, value);
-        }
-        Ok(())
+    /// Gives a record another key. Returns whether the record exists.
+    pub(crate) fn rename(&mut self, from: Vec<u8>, to: Vec<u8>) -> Result<bool> {
+        let Some(value) = self.get(&from)? else { return Ok(false) };
+        self.delete(from);
+        self.put(to, value);
+        Ok(true)
     }
 
     /// The table without the changes.

@@ -18,6 +18,10 @@ impl<const FIELDS: usize> TextRows<FIELDS> {
         self.0.push(ROW_END);
     }
 
+    pub(crate) fn append(&mut self, rows: &Self) {
+        self.0.push_str(&rows.0);
+    }
+
     /// The rows that have this text in any of their fields.
     pub(crate) fn containing(&self, text: &str) -> impl Iterator<Item = [&str; FIELDS]> {
         let mut rest = self.0.as_str();

@@ -119,10 +119,11 @@ impl UserList<'_> {
         Ok(())
     }
 
-    pub(crate) fn copy_to(&self, store: &mut Overlay<'_>, message: MessageKey<'_>) -> Result<()> {
+    pub(crate) fn move_to(&self, store: &mut Overlay<'_>, message: MessageKey<'_>) -> Result<()> {
         for part in 0..PARTS_MAX {
-            let Some(users) = store.get(&self.key(part))? else { break };
-            store.put(UserList { message, ..*self }.key(part), users);
+            if !store.rename(self.key(part), UserList { message, ..*self }.key(part))? {
+                break;
+            }
         }
         Ok(())
     }
