@@ -271,5 +271,5 @@ fn a_search_marks_word_forms_and_alternatives() {
     team.until("both hits", r#"return document.querySelectorAll("[data-testid=result]").length === 2"#);
     let marked = team.ada.run(r#"return [...document.querySelectorAll(".hits mark")].map((one) => one.innerText)"#);
     team.pictures("search-forms");
-    assert_eq!(marked, json!(["migration"]));
+    assert_eq!(marked, json!(["Tacos", "migration"]));
 }

@@ -101,7 +101,11 @@ impl Page {
                 self.read(&format!("/v1/channels/{}/stars?order=desc&limit=50", self.person.channel)).await;
             }
         };
-        tokio::join!(screen, cluster);
+        // The web app works without these responses, so it does not repeat the requests.
+        let system_messages = format!("/v1/channels/{}/system-messages", self.person.channel);
+        let [lines, additions] =
+            [&*system_messages, "/v1/inbox/additions"].map(|path| self.ask_once("traces", "GET", path, ""));
+        tokio::join!(screen, cluster, lines, additions);
     }
 
     async fn fetch_ahead(&self) {
