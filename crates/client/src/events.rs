@@ -77,7 +77,7 @@ struct Open {
     /// Received bytes, still in chunked encoding.
     chunks: BytesMut,
     /// Decoded bytes.
-    text: Vec<u8>,
+    text: BytesMut,
     heard_at: Instant,
 }
 
@@ -203,7 +203,9 @@ impl Source {
         let after = self.position.as_ref().map(|position| format!("after={}", escaped(position))).unwrap_or_default();
         let request = self.encoder.get(gateway, format_args!("/v1/events?{}{after}", self.query));
         match timeout(SILENCE_MAX, answered(&mut stream, request)).await {
-            Ok(Ok((200, _, chunks))) => Try::Done(Open { stream, chunks, text: Vec::new(), heard_at: Instant::now() }),
+            Ok(Ok((200, _, chunks))) => {
+                Try::Done(Open { stream, chunks, text: BytesMut::new(), heard_at: Instant::now() })
+            }
             Ok(Ok((status, retry_after_s, body))) => Try::refused(gateway, status, &body, retry_after_s),
             Ok(Err(trouble)) => Try::unanswered(gateway, trouble),
             Err(_) => Try::unanswered(gateway, Trouble::Late),
@@ -256,7 +258,7 @@ impl Open {
     fn take_block(&mut self) -> Option<String> {
         let end = self.text.windows(2).position(|pair| pair == b"\n\n")?;
         let block = String::from_utf8_lossy(&self.text[..end]).into_owned();
-        self.text.drain(..end + 2);
+        self.text.advance(end + 2);
         Some(block)
     }
 }
@@ -267,7 +269,7 @@ fn read(block: &str) -> (Option<String>, Option<Event>) {
     let id = field("id:").map(str::to_owned);
     let json: Option<Value> = field("data:").and_then(|data| serde_json::from_str(data).ok());
     let event = json.and_then(|json| {
-        let event: Event = serde_json::from_value(json.clone()).ok()?;
+        let event = Event::deserialize(&json).ok()?;
         let id = id.clone().unwrap_or_default();
         Some(Event { id, json, ..event })
     });

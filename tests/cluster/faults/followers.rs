@@ -4,12 +4,13 @@ use crate::support::gate::{WIDE, eventually};
 use crate::support::harness::{Cluster, DEMO, SOME};
 use crate::support::http::{Reply, Request};
 use crate::support::load::Load;
-use futures_util::future::join_all;
 use lockstep_client::{Client, Events};
 use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::thread::{JoinHandle, sleep, spawn};
 use std::time::{Duration, Instant};
+use tokio::task::JoinSet;
 
 const CHANNELS: [&str; 10] = ["one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"];
 
@@ -44,7 +45,7 @@ fn message_count(seen: &Seen) -> usize {
 }
 
 /// Follows until `total` is known, and nothing more has come for a while. A follower that is behind waits longer.
-async fn follow(mut events: Events, total: Arc<OnceLock<usize>>) -> Seen {
+async fn follow(mut events: Events, total: Arc<OnceLock<usize>>, received: Arc<AtomicU64>) -> Seen {
     const QUIET: Duration = Duration::from_secs(5);
     let (mut seen, mut last, mut position) = (Seen::new(), Instant::now(), String::new());
     let patience = |seen: &Seen, total: usize| if message_count(seen) < total { WIDE } else { QUIET };
@@ -56,6 +57,7 @@ async fn follow(mut events: Events, total: Arc<OnceLock<usize>>) -> Seen {
             Some(message) if event.r#type == "message_posted" => {
                 seen.entry(message.channel).or_default().push(message.id);
                 position = event.id;
+                received.fetch_add(1, Ordering::Relaxed);
             }
             _ => panic!("after {} messages and the event {position} came {}", message_count(&seen), event.json),
         }
@@ -67,6 +69,8 @@ async fn follow(mut events: Events, total: Arc<OnceLock<usize>>) -> Seen {
 struct Followers {
     channels: &'static [&'static str],
     total: Arc<OnceLock<usize>>,
+    /// The number of messages that each follower has.
+    received: Vec<Arc<AtomicU64>>,
     thread: JoinHandle<Vec<Seen>>,
 }
 
@@ -77,15 +81,25 @@ impl Followers {
         let urls: Vec<_> = cluster.client_ports.iter().map(|gateway| format!("http://{gateway}")).collect();
         let client = Client::new(&urls.join(",")).expect("gateways").patient_for(WIDE).with_unreachable_timeout(WIDE);
         let total = Arc::new(OnceLock::new());
-        let followers: Vec<_> = (0..count)
-            .map(|number| client.follow(channels, Some(&after)).beginning_at(number))
-            .map(|events| follow(events, total.clone()))
-            .collect();
+        let received: Vec<_> = (0..count).map(|_| Arc::new(AtomicU64::new(0))).collect();
+        let followers = received.iter().enumerate().map(|(number, received)| {
+            follow(client.follow(channels, Some(&after)).beginning_at(number), total.clone(), received.clone())
+        });
+        let followers: Vec<_> = followers.collect();
         let thread = spawn(move || {
             let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
-            runtime.block_on(join_all(followers))
+            runtime.block_on(async { JoinSet::from_iter(followers).join_all().await })
         });
-        Self { channels, total, thread }
+        Self { channels, total, received, thread }
+    }
+
+    /// The number of posts in each channel that keeps the slowest follower near the end of the log.
+    ///
+    /// Optimised servers can outrun these followers, and a follower that falls 10,000 entries behind rightly gets `reset`.
+    fn post_limit(&self) -> impl Fn() -> u64 + Clone + use<> {
+        const LEAD_MAX: u64 = 1_000;
+        let (received, channels) = (self.received.clone(), self.channels.len() as u64);
+        move || (received.iter().map(|count| count.load(Ordering::Relaxed)).min().unwrap_or(0) + LEAD_MAX) / channels
     }
 
     /// Asserts that each follower got exactly the stored messages, and returns them. The writes must have ended.
@@ -132,11 +146,12 @@ fn s6_followers_outlast_five_minutes_of_kills() {
     const KILLS: u32 = 60;
     const INTERVAL: Duration = Duration::from_secs(5);
     const FOLLOWERS: usize = 50;
-    /// Ten writers post 200 messages a second.
+    /// Ten writers post up to 200 messages a second.
     const POST_INTERVAL: Duration = Duration::from_millis(50);
     let mut cluster = Cluster::ready(DEMO);
     let followers = Followers::start(&cluster, &CHANNELS, FOLLOWERS);
-    let loads = CHANNELS.map(|channel| Load::with_interval(&cluster.client_ports, channel, 1, POST_INTERVAL));
+    let loads =
+        CHANNELS.map(|channel| Load::up_to(&cluster.client_ports, channel, 1, POST_INTERVAL, followers.post_limit()));
     let begun = Instant::now();
     for kill in 1..=KILLS {
         sleep((begun + kill * INTERVAL).saturating_duration_since(Instant::now()));

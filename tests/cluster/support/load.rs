@@ -58,9 +58,20 @@ impl Load {
 
     /// Like `start`, but each writer posts once per `interval`. A writer that has fallen behind catches up.
     pub fn with_interval(gateways: &[SocketAddr], channel: &str, writers: usize, interval: Duration) -> Self {
+        Self::up_to(gateways, channel, writers, interval, || u64::MAX)
+    }
+
+    /// Like `with_interval`, but the writers pause while they have as many acknowledgements as `limit` returns.
+    pub fn up_to(
+        gateways: &[SocketAddr],
+        channel: &str,
+        writers: usize,
+        interval: Duration,
+        limit: impl Fn() -> u64 + Clone + Send + 'static,
+    ) -> Self {
         let done = Arc::new(AtomicU64::new(0));
         let counter = done.clone();
-        let writers = Writers::start(gateways, channel, writers, move |writer| run(writer, interval, &counter));
+        let writers = Writers::start(gateways, channel, writers, move |writer| run(writer, interval, &limit, &counter));
         Self { done, writers }
     }
 
@@ -96,11 +107,15 @@ enum Verdict {
     Again,
 }
 
-fn run(writer: &Writer, interval: Duration, done: &AtomicU64) -> Told {
+fn run(writer: &Writer, interval: Duration, limit: &impl Fn() -> u64, done: &AtomicU64) -> Told {
     let mut told = Told::default();
     let mut clients = writer.clients();
     let (mut number, begun) = (0, Instant::now());
     while !writer.is_stopped() {
+        if done.load(Ordering::Relaxed) >= limit() {
+            sleep(PAUSE_MIN);
+            continue;
+        }
         number += 1;
         let text = writer.text(number);
         let begin = Instant::now();
