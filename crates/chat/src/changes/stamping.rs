@@ -6,7 +6,9 @@ use crate::accounts::Record;
 use crate::table::kv::{ReadKv, Result, Table, WriteBatch};
 use crate::table::notes;
 use crate::table::overlay::{decode, encode};
-use crate::table::stamps::{self, ALERTS, CHANNELS, GROUPS, GUESTS, LISTINGS, PEOPLE, Part, STARS, Stamps, TITLES};
+use crate::table::stamps::{
+    self, ALERTS, CHANNELS, GROUPS, GUESTS, LISTINGS, PEOPLE, Part, REMOVALS, STARS, Stamps, TITLES,
+};
 
 /// Runs before `kv` gets the batch. No snapshot may be taken between the two.
 pub fn stamp(stamps: &Stamps, kv: &dyn ReadKv, batch: &WriteBatch) -> Result<()> {
@@ -14,11 +16,7 @@ pub fn stamp(stamps: &Stamps, kv: &dyn ReadKv, batch: &WriteBatch) -> Result<()>
     for (table, key, value) in &batch.writes {
         if *table == Table::Store && !moves_only_seen_at(kv, key, value.as_deref())? {
             stamper.key(key);
-            if let [b'o', names @ ..] = key.as_slice()
-                && has_posting_time(kv, key, value.as_deref())?
-            {
-                stamper.set(Part::PostingTimes, names);
-            }
+            stamper.posting_times(key, value.as_deref());
         }
     }
     Ok(())
@@ -34,15 +32,6 @@ fn moves_only_seen_at(kv: &dyn ReadKv, key: &[u8], value: Option<&[u8]>) -> Resu
         new.seen_at = old.seen_at;
     }
     Ok(encode(&old) == encode(&new))
-}
-
-/// Whether the notes that are written, or those that are deleted, have a `Note::PostedAt`. A message never loses it.
-fn has_posting_time(kv: &dyn ReadKv, key: &[u8], value: Option<&[u8]>) -> Result<bool> {
-    let is_in = |record: &[u8]| notes::stored_posting_time(record).is_some();
-    Ok(match value {
-        Some(new) => is_in(new),
-        None => kv.get(Table::Store, key)?.is_some_and(|old| is_in(&old)),
-    })
 }
 
 fn first_name(names: &[u8]) -> &[u8] {
@@ -121,6 +110,20 @@ impl Stamper<'_> {
             [b'B' | b'E' | b'H' | b'R' | b'T' | b'W' | b'o' | b's' | b'u' | b'w', names @ ..] => {
                 self.set(Part::Pages, names);
                 self.set(Part::Starred, names);
+            }
+            _ => {}
+        }
+    }
+
+    /// A message never loses a `Note::PostedAt`. Its removal deletes the key of its edited text, even if it has none.
+    fn posting_times(&self, key: &[u8], value: Option<&[u8]>) {
+        match (key, value) {
+            ([b'o', names @ ..], Some(new)) if notes::stored_posting_time(new).is_some() => {
+                self.set(Part::PostingTimes, names);
+            }
+            ([b'T', names @ ..], None) => {
+                self.set(Part::PostingTimes, names);
+                self.set(Part::Team, REMOVALS.as_bytes());
             }
             _ => {}
         }

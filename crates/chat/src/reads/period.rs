@@ -11,7 +11,7 @@ use crate::request::read::Reader;
 use crate::search::reads::ReadSearch;
 use crate::table::failure::Failure;
 use crate::table::kv::{Direction, Result, Table};
-use crate::table::memo::Fact;
+use crate::table::memo::{self, Fact};
 use crate::table::overlay::Overlay;
 use crate::table::scan::stop_if;
 use crate::table::{blocks, keys, notes};
@@ -29,7 +29,6 @@ const ROUNDS_MAX: usize = 10;
 const SKIPPED_MAX: usize = 20_000;
 /// The memo lets a scan begin within this many imported messages of its first hit.
 const STEP: usize = 128;
-const ALL: Page = Page { limit: 0, before: None, after: None, ascending: false };
 
 /// The messages that a query has kept so far.
 #[derive(Default)]
@@ -78,7 +77,10 @@ pub(crate) fn find(store: &Overlay<'_>, reader: Reader<'_>, period: Period, quer
         {
             let spans = match &mut known_spans {
                 Some(spans) => spans,
-                unknown @ None => unknown.insert(spans(store, &channel.name)?),
+                unknown @ None => {
+                    let fact = (Fact::PostingSpans, &channel.name);
+                    unknown.insert(memo::recall(store.memo(), fact, || spans(store, &channel.name))?)
+                }
             };
             rest = skip_early(spans, period, skip_late(store, &channel.name, spans, period, rest)?);
         }
@@ -110,20 +112,16 @@ struct Span {
     /// They begin right after those of the next lower span.
     ids: RangeInclusive<Timestamp>,
     times: RangeInclusive<Timestamp>,
-    /// Whether no other message lies within `ids`. The memo may keep `false` after such a message has gone.
+    /// Whether no other message lies within `ids`.
     is_dense: bool,
 }
 
 /// The highest ids come first. Fewer than `STEP` messages with the lowest ids are in no span.
 fn spans(store: &Overlay<'_>, channel: &ChannelName) -> Result<Vec<Span>> {
-    if let Some(known) = store.memo().and_then(|memo| memo.get(Fact::PostingSpans, channel.as_str(), &[])) {
-        return Ok(known);
-    }
-
     let mut spans = read_spans(store, channel)?;
     for Span { ids, is_dense, .. } in &mut spans {
         let after = ids.start().0.checked_sub(1).map(Timestamp);
-        let within = Page { after, before: ids.end().0.checked_add(1).map(Timestamp), ..ALL };
+        let within = Page { after, before: ids.end().0.checked_add(1).map(Timestamp), ..Page::ALL };
         let mut count = 0;
         blocks::walk(store.kv(), channel, &within, &mut |_, _| {
             count += 1;
@@ -131,15 +129,12 @@ fn spans(store: &Overlay<'_>, channel: &ChannelName) -> Result<Vec<Span>> {
         })?;
         *is_dense = count == STEP;
     }
-    if let Some(memo) = store.memo() {
-        memo.put(Fact::PostingSpans, channel.as_str(), &spans);
-    }
     Ok(spans)
 }
 
 fn read_spans(store: &Overlay<'_>, channel: &ChannelName) -> Result<Vec<Span>> {
     let (mut spans, mut open) = (Vec::<Span>::new(), Vec::new());
-    store.kv().scan(Table::Store, &keys::all_notes(channel, &ALL), Direction::Forward, &mut |key, value| {
+    store.kv().scan(Table::Store, &keys::all_notes(channel, &Page::ALL), Direction::Forward, &mut |key, value| {
         let Some(posted_at) = notes::stored_posting_time(value) else { return Ok(ControlFlow::Continue(())) };
         let id = keys::id_of(key)?;
         open.push((id, posted_at));

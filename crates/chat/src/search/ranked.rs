@@ -15,8 +15,9 @@ use crate::channels::memberships::{self, JOINED_MAX};
 use crate::request::read::Reader;
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
-use crate::table::memo::Fact;
+use crate::table::memo::{self, Fact};
 use crate::table::overlay::Overlay;
+use crate::table::stamps::REMOVALS;
 use crate::table::{blocks, notes};
 use crate::types::index::{Proposals, Rank, SearchIndex, Wish};
 use crate::types::model::{Message, PAGE_MAX, Period};
@@ -124,7 +125,7 @@ impl<'b> Best<'b> {
         settled <= self.floor || (self.hits.len() > self.limit && self.hits.range(settled..).count() > self.limit)
     }
 
-    /// The ranks of those messages that the search covers, and that lie within the bounds. Some may be gone.
+    /// The ranks of those messages that the search covers, and that lie within the bounds.
     fn ranks_of(&self, walk: &mut Walk<'_>, ids: &[Timestamp]) -> Result<BTreeSet<Rank>> {
         let mut ranks = BTreeSet::new();
         for &id in ids {
@@ -254,20 +255,13 @@ impl<'b> Best<'b> {
     }
 }
 
-/// The channel of a message, and its time of posting. Neither ever changes, so the memo also keeps them past a removal.
+/// The channel of a message, and its time of posting. Neither changes until the message is removed.
 fn place_of(store: &Overlay<'_>, id: Timestamp) -> Result<Option<(ChannelName, Timestamp)>> {
-    let name = id.0.to_string();
-    if let Some(known) = store.memo().and_then(|memo| memo.get(Fact::MessagePlace, &name, &[])) {
-        return Ok(Some(known));
-    }
-
-    let Some(block) = blocks::find_block(store, id)? else { return Ok(None) };
-    let posted_at = notes::posted_at(id, &notes::of(store, &block.channel, id)?);
-    let place = (block.channel, posted_at);
-    if let Some(memo) = store.memo() {
-        memo.put(Fact::MessagePlace, &name, &place);
-    }
-    Ok(Some(place))
+    memo::recall(store.memo(), (Fact::MessagePlace, format!("{REMOVALS}\0{}", id.0).as_str()), || {
+        let Some(block) = blocks::find_block(store, id)? else { return Ok(None) };
+        let posted_at = notes::posted_at(id, &notes::of(store, &block.channel, id)?);
+        Ok(Some((block.channel, posted_at)))
+    })
 }
 
 /// An index, and the revisions that it lacks.

@@ -61,7 +61,7 @@ pub(crate) enum Fact {
     StarredIds,
     /// See `reads/period.rs`.
     PostingSpans,
-    /// Its name is the id of a message. See `search/ranked.rs`.
+    /// Its name is `REMOVALS`, a zero byte, and the id of a message. See `search/ranked.rs`.
     MessagePlace,
     /// Its name comes from `stamps::audit_chunk`.
     AuditChunk,
@@ -99,7 +99,7 @@ impl Fact {
             Self::MemberCount | Self::MemberHandles => Part::Members,
             Self::Reach | Self::Joined | Self::JoinedGroups | Self::Closings => Part::Access,
             Self::HasLaterMarks | Self::SavedIds => Part::Saved,
-            Self::PostingSpans | Self::MessagePlace => Part::PostingTimes,
+            Self::PostingSpans => Part::PostingTimes,
             Self::ChunkOfPeopleNames => Part::Person,
             Self::Mentioned => Part::Mentions,
             Self::Watching | Self::Choices | Self::NewestDone | Self::NewestPending | Self::NewestReminded => {
@@ -108,6 +108,7 @@ impl Fact {
             Self::Groups
             | Self::Guests
             | Self::StarredIds
+            | Self::MessagePlace
             | Self::AuditChunk
             | Self::UnsettledAccounts
             | Self::Listed

@@ -18,6 +18,7 @@ pub(crate) const GROUPS: &str = "groups";
 pub(crate) const GUESTS: &str = "guests";
 pub(crate) const LISTINGS: &str = "listings";
 pub(crate) const PEOPLE: &str = "people";
+pub(crate) const REMOVALS: &str = "removals";
 pub(crate) const STARS: &str = "stars";
 pub(crate) const TITLES: &str = "titles";
 
@@ -40,7 +41,7 @@ pub(crate) enum Part {
     /// Like `Pages`, without the blocks of messages, so that a post leaves the starred list as it is. Each change of a
     /// message in its block also writes the key of that message's text.
     Starred,
-    /// The notes of a conversation's messages whose time of posting is not their id.
+    /// The notes of a conversation's messages whose time of posting is not their id, and the removal of any message.
     PostingTimes,
     /// A conversation's members.
     Members,

@@ -4,14 +4,14 @@
 //! change of a reply adjusts that note. After the upgrades to cluster versions 13 and 14, a timer counts the earlier
 //! threads in steps. The second count also gives a placeholder to each thread that has lost its first message.
 
-use super::{ALL, expired, newest_reply};
+use super::{expired, newest_reply};
 use crate::request::context::Context;
 use crate::table::kv::{Direction, Result};
 use crate::table::overlay::Overlay;
 use crate::table::{keys, notes, scan};
 use crate::timers::{Task, Timer};
 use crate::types::feature::Feature;
-use crate::types::model::MessageKey;
+use crate::types::model::{MessageKey, Page};
 use crate::types::names::{ChannelName, UserName};
 use crate::types::notes::Note;
 use crate::types::old_rule::OldRule;
@@ -99,7 +99,7 @@ fn set_count(store: &mut Overlay<'_>, (channel, first): MessageKey<'_>, change: 
 
 fn last_living_at(store: &Overlay<'_>, (channel, first): MessageKey<'_>) -> Result<Option<Timestamp>> {
     let mut posted_at = None;
-    for key in store.first_pairs(&keys::replies(channel, first, &ALL), LOOKED_AT_MAX)?.keys() {
+    for key in store.first_pairs(&keys::replies(channel, first, &Page::ALL), LOOKED_AT_MAX)?.keys() {
         let id = keys::id_of(key)?;
         let notes = notes::of(store, channel, id)?;
         posted_at = Some(notes::posted_at(id, &notes));
@@ -137,7 +137,7 @@ pub(crate) fn count_from(context: &mut Context<'_, '_, '_>, thread: (ChannelName
         && let Some((channel, first)) = next.clone()
     {
         let (mut total, mut count, mut begun_at) = (0, 0, first);
-        for key in context.store.pairs(&keys::replies(&channel, first, &ALL))?.keys() {
+        for key in context.store.pairs(&keys::replies(&channel, first, &Page::ALL))?.keys() {
             let id = keys::id_of(key)?;
             let notes = notes::of(context.store, &channel, id)?;
             count += u32::from(notes::is_deleted(&notes));

@@ -27,8 +27,6 @@ use crate::types::time::Timestamp;
 /// A page seeks past a run of at least this many hidden replies. One seek costs about as much as scanning them.
 const LONG_RUN: u32 = 100;
 
-const ALL: Page = Page { limit: 0, before: None, after: None, ascending: false };
-
 /// The first message of the thread that a reply to this message joins.
 pub(crate) fn first(
     store: &Overlay<'_>,
@@ -73,7 +71,12 @@ pub(crate) fn join(
 }
 
 pub(crate) fn newest_reply(store: &Overlay<'_>, (channel, first): MessageKey<'_>) -> Result<Option<Timestamp>> {
-    store.first_pairs(&keys::replies(channel, first, &ALL), 1)?.keys().next().map(|key| keys::id_of(key)).transpose()
+    store
+        .first_pairs(&keys::replies(channel, first, &Page::ALL), 1)?
+        .keys()
+        .next()
+        .map(|key| keys::id_of(key))
+        .transpose()
 }
 
 /// Hides the channel's newest message `id`, which follows `previous`.
@@ -106,7 +109,12 @@ pub(crate) fn forget(store: &mut Overlay<'_>, channel: &ChannelName, id: Timesta
 
 /// The ids of a thread's replies, the oldest first. Of a longer thread, only the newest `limit`.
 pub(crate) fn reply_ids(store: &Overlay<'_>, (channel, first): MessageKey<'_>, limit: usize) -> Result<Vec<Timestamp>> {
-    store.first_pairs(&keys::replies(channel, first, &ALL), limit)?.keys().rev().map(|key| keys::id_of(key)).collect()
+    store
+        .first_pairs(&keys::replies(channel, first, &Page::ALL), limit)?
+        .keys()
+        .rev()
+        .map(|key| keys::id_of(key))
+        .collect()
 }
 
 /// The newest message that a channel shows.

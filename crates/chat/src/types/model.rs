@@ -47,6 +47,9 @@ pub struct Page {
 }
 
 impl Page {
+    /// The bounds of a scan over all messages, the newest first. A scan ignores the limit.
+    pub(crate) const ALL: Self = Self { limit: 0, before: None, after: None, ascending: false };
+
     /// The rest of the page after message `id`, in the page's order.
     #[must_use]
     pub fn beyond(self, id: Timestamp) -> Self {
