@@ -98,18 +98,29 @@ pub(crate) fn with_notes(store: &Overlay<'_>, mut page: MessagePage, mut known: 
     Ok(page)
 }
 
+/// The key of the record that holds the data of a note, if there is one. Such a record moves and goes with its message.
+pub(crate) fn record_of(note: &Note, (channel, id): MessageKey<'_>) -> Option<Vec<u8>> {
+    match note {
+        Note::HasExtras => Some(keys::extras(channel, id)),
+        Note::HasForward => Some(forwards::key(id)),
+        Note::Preview(_) => Some(previews::picture_key(id)),
+        _ => None,
+    }
+}
+
 /// Removes the records that belong to a message. The caller removes the message from its block.
 pub(crate) fn remove_records(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<()> {
-    let mut notes = notes::of(store, channel, id)?;
+    let notes = notes::of(store, channel, id)?;
     let thread = notes::thread(&notes).map(|(thread, _)| thread);
     if notes::moved_from(&notes).is_some() {
         store.delete(keys::moved_by_time(channel, notes::posted_at(id, &notes), id));
     }
-    previews::remove(store, id, &mut notes);
     polls::remove(store, (channel, id), &notes)?;
     for note in notes {
+        if let Some(key) = record_of(&note, (channel, id)) {
+            store.delete(key);
+        }
         match note {
-            Note::HasForward => store.delete(forwards::key(id)),
             Note::Files(all) => all.iter().try_for_each(|file| files::remove(store, file.id))?,
             Note::Alert(alert) => alerts::hooks::remove(store, &alert)?,
             Note::Thread { first, .. } => {
@@ -124,9 +135,8 @@ pub(crate) fn remove_records(store: &mut Overlay<'_>, (channel, id): MessageKey<
     arrivals::removed(store, (channel, id), thread)?;
     reactions::clear(store, (channel, id))?;
     stars::clear(store, (channel, id))?;
-    for key in [keys::notes(channel, id), keys::text(channel, id), keys::extras(channel, id)] {
-        store.delete(key);
-    }
+    store.delete(keys::notes(channel, id));
+    store.delete(keys::text(channel, id));
     Ok(())
 }
 

@@ -11,7 +11,7 @@ mod rules;
 
 use crate::accounts::audit;
 use crate::inbox::moves::{self as inbox_moves, MovingThread};
-use crate::messages::{self, forwards};
+use crate::messages;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
@@ -28,7 +28,7 @@ use crate::types::moves::MOVED_REPLIES_MAX;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::notes::Note;
 use crate::types::time::Timestamp;
-use crate::{files, polls, previews, reactions, stars};
+use crate::{files, polls, reactions, stars};
 use serde::{Deserialize, Serialize};
 
 /// A message of the thread at its former place, with its stored notes.
@@ -149,6 +149,10 @@ fn relocate_note(
     to: MessageKey<'_>,
     first: Timestamp,
 ) -> Result<Option<Note>> {
+    if let Some((old, new)) = messages::record_of(note, from).zip(messages::record_of(note, to)) {
+        store.rename(old, new)?;
+    }
+
     let (channel, id) = to;
     match note {
         Note::PostedAt(_) | Note::MovedFrom(_) => return Ok(None),
@@ -160,12 +164,10 @@ fn relocate_note(
             }
             return Ok(Some(Note::Thread { first, is_shown: *is_shown }));
         }
-        Note::HasExtras => _ = store.rename(keys::extras(from.0, from.1), keys::extras(channel, id))?,
-        Note::HasForward => _ = store.rename(forwards::key(from.1), forwards::key(id))?,
-        Note::Preview(_) => _ = store.rename(previews::picture_key(from.1), previews::picture_key(id))?,
         Note::Files(all) => all.iter().try_for_each(|file| files::reattach(store, file.id, to))?,
         Note::Poll(poll) => polls::relocate(store, from, to, poll)?,
         Note::EditedAt(_) | Note::DeletedAt(_) | Note::Replies { .. } | Note::DeletedReplies { .. } => {}
+        Note::HasExtras | Note::HasForward | Note::Preview(_) => {}
         Note::HasReactions | Note::NoPreview | Note::Call(_) | Note::Via(_) | Note::Streamed(..) => {}
         // The rules refuse the first two, and only answers have the others.
         Note::Alert(_) | Note::Growing(_) | Note::Reactions(_) | Note::Extras(_) | Note::Forward(_) => {}

@@ -3,21 +3,20 @@
 use super::{MoveThread, Moving};
 use crate::channels::conversations;
 use crate::inbox::mentions;
-use crate::messages::forwards;
 use crate::request::policy::require_no_guest;
 use crate::request::reach::{self, Reader};
 use crate::request::restrictions;
 use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
-use crate::table::{blocks, keys, notes};
+use crate::table::{blocks, notes};
 use crate::threads::{self, expired};
 use crate::types::moves::{AudienceChange, MOVED_REPLIES_MAX, MoveRefusal};
 use crate::types::names::{ChannelName, UserName};
 use crate::types::notes::Note;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
-use crate::{accounts, previews, reactions, stars};
+use crate::{accounts, messages, reactions, stars};
 
 /// The size of a thread's texts and records. Other writes wait while they are copied.
 const BYTES_MAX: usize = 4 << 20;
@@ -152,12 +151,7 @@ fn size_of_message(store: &Overlay<'_>, one: &Moving) -> Result<usize> {
 
     let mut bytes = one.message.text.as_str().len() + PERSON_BYTES * people;
     for note in &one.notes {
-        let record = match note {
-            Note::HasExtras => store.get(&keys::extras(channel, id))?,
-            Note::HasForward => store.get(&forwards::key(id))?,
-            Note::Preview(_) => store.get(&previews::picture_key(id))?,
-            _ => None,
-        };
+        let record = messages::record_of(note, one.key()).map(|key| store.get(&key)).transpose()?.flatten();
         bytes += note.bytes() + record.map_or(0, |record| record.len());
     }
     Ok(bytes)

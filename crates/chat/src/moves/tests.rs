@@ -2,9 +2,11 @@
 
 use super::MoveThread;
 use crate::inbox::tests::team;
+use crate::previews::tests::preview;
 use crate::table::kv::KeyRange;
 use crate::table::overlay::Overlay;
 use crate::testing::prelude::*;
+use crate::threads::expired;
 
 /// Everybody is in `general`, which Ada has created, and which Eve is about to tidy into `plans`.
 fn with_plans() -> Cluster {
@@ -164,6 +166,36 @@ fn no_record_stays_under_a_former_id_but_the_way_to_the_new_one() {
     cluster.by("ada", MarkItems { ids: vec![id, reply], mark: Mark::Saved, is_on: true }).expect("saved");
     cluster.moves(id, "plans");
 
+    assert_eq!(cluster.records_under(&[id, reply]), ["Smoved-to\\x00"; 2]);
+}
+
+#[test]
+fn extras_forwarded_copies_and_previews_follow() {
+    let mut cluster = with_plans();
+    cluster.operate(ChangeTeam { change: TeamChange::LinkPreviews(true).into() });
+    let source = cluster.posts_text("eve", "The tulip");
+    let extras = PostPart::Extras(Extras::new(r#"{"build":7}"#).expect("extras"));
+    let id = cluster.posts_to("bob", &channel("general"), vec![extras, PostPart::Forward(source)]);
+    cluster.operate(preview(id, None));
+    let before = cluster.shown(id).1;
+
+    let new = cluster.moves(id, "plans");
+    assert_eq!(cluster.shown(new).1, [&[Note::PostedAt(id)][..], &before, &[Note::MovedFrom(id)]].concat());
+    assert!(cluster.read("eve", ReadPreviewPicture { id: new }).is_ok());
+    assert_eq!(cluster.records_under(&[id]), ["Smoved-to\\x00"]);
+}
+
+#[test]
+fn the_placeholder_of_an_expired_first_message_follows() {
+    let mut cluster = with_plans();
+    let id = cluster.posts_text("ada", "Old");
+    cluster.at += 2 * DAY_US;
+    let reply = cluster.replies("ada", id, "Young");
+    cluster.keep_for(1);
+    cluster.expire_at(cluster.at);
+
+    let first = cluster.moves(id, "plans");
+    assert_eq!(expired::is_placeholder(&Overlay::new(&cluster.disk), (&channel("plans"), first)).ok(), Some(true));
     assert_eq!(cluster.records_under(&[id, reply]), ["Smoved-to\\x00"; 2]);
 }
 

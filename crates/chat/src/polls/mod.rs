@@ -101,7 +101,7 @@ pub(crate) fn fire(context: &mut Context<'_, '_, '_>, id: Timestamp) -> Result<(
     Ok(())
 }
 
-/// Copies the votes, and the timer of an open poll.
+/// Moves the votes, and the timer of an open poll.
 pub(crate) fn relocate(store: &mut Overlay<'_>, from: MessageKey<'_>, to: MessageKey<'_>, poll: &Poll) -> Result<()> {
     if let Some((old, new)) = timer(from.1, &poll.terms).zip(timer(to.1, &poll.terms)) {
         old.cancel(store);

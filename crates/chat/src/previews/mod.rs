@@ -197,4 +197,4 @@ impl Read for ReadPostWork {
 }
 
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;

@@ -2,7 +2,7 @@
 
 use crate::testing::prelude::*;
 
-fn preview(id: Timestamp, edited_at: Option<Timestamp>) -> AddPreview {
+pub(crate) fn preview(id: Timestamp, edited_at: Option<Timestamp>) -> AddPreview {
     let (url, site, title) = ("https://x.example/?a&b".into(), "x.example".into(), "X".into());
     let preview = Preview { url, site, title, description: None, pixels: Some((1, 1)) };
     let picture = Picture { kind: MimeType::new("image/jpeg").expect("a type"), content: Packed(vec![1]) };

@@ -256,19 +256,7 @@ pub(crate) fn remove_block(store: &mut Overlay<'_>, block_ref: &BlockRef) -> Res
         Ok((id, UserName::new(author).map_err(|invalid| damaged(&key, invalid))?))
     });
     let removed = removed.collect::<Result<Vec<_>>>()?;
-    store.delete(key);
-    let indexes = keys::entry_indexes_from(block_ref.oldest);
-    let entry = scan::first(store.kv(), &indexes, Direction::Forward, |key, _| Ok(key.to_vec()))?;
-    let entry = entry.ok_or_else(|| missing_message(&block_ref.key()))?;
-    let Some(value) = store.get(&entry)? else { return Ok(removed) };
-    let newest = keys::newest_of_entry(&entry)?;
-    let (segment, mut index): (Timestamp, EntryIndex<'_>) = decode(&entry, &value)?;
-    let age = newest.0.saturating_sub(block_ref.oldest.0);
-    for (_, blocks) in index.iter_mut().filter(|(name, _)| *name == block_ref.channel.as_str()) {
-        blocks.retain(|ages| ages.first() != Some(&age));
-    }
-    index.retain(|(_, blocks)| !blocks.is_empty());
-    store.set(entry, (!index.is_empty()).then(|| encode(&(segment, index))));
+    remove(store, &Vec::from_iter(removed.iter().rev().map(|(id, _)| *id)))?;
     Ok(removed)
 }
 
@@ -463,10 +451,9 @@ pub(crate) fn read_leading(store: &Overlay<'_>, block_ref: &BlockRef, ids: &[Tim
     let all = records(&key, &block).map(|found| Ok(found?.0)).collect::<Result<Vec<_>>>()?;
 
     let mut messages = Vec::new();
-    for (id, user, text) in all.into_iter().rev() {
-        if ids.get(messages.len()) == Some(&id) && messages.len() < LEADING_MAX {
-            let message = MessageRef { id, channel: &block_ref.channel, user, text, starred_by: &[] };
-            messages.push(with_edit(store, message.to_message().map_err(|error| damaged(&key, error))?)?);
+    for record in all.into_iter().rev() {
+        if ids.get(messages.len()) == Some(&record.0) && messages.len() < LEADING_MAX {
+            messages.push(with_edit(store, to_message(&key, &block_ref.channel, record)?)?);
         }
     }
     if messages.is_empty() { Err(missing_message(&key)) } else { Ok(messages) }
@@ -651,13 +638,16 @@ fn first_segment(kv: &dyn ReadKv, segments: &KeyRange, direction: Direction) -> 
 
 fn message_in(key: &[u8], block: &[u8], channel: &ChannelName, id: Timestamp) -> Result<Message> {
     for found in records(key, block) {
-        let ((at, user, text), _) = found?;
-        if at == id {
-            let message = MessageRef { id, channel, user, text, starred_by: &[] };
-            return message.to_message().map_err(|error| damaged(key, error));
+        let (record, _) = found?;
+        if record.0 == id {
+            return to_message(key, channel, record);
         }
     }
     Err(missing_message(key))
+}
+
+fn to_message(key: &[u8], channel: &ChannelName, (id, user, text): Record<'_>) -> Result<Message> {
+    MessageRef { id, channel, user, text, starred_by: &[] }.to_message().map_err(|error| damaged(key, error))
 }
 
 /// Called with each message, both decoded and packed.
