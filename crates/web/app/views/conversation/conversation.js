@@ -10,7 +10,7 @@ import { canEdit } from "../../store/actions.js";
 import { callHere, isStageOpen } from "../../store/calls.js";
 import { isDirect, labelOf } from "../../store/channels.js";
 import { connection } from "../../store/connection.js";
-import { allDrafts, draft, setDraft } from "../../store/drafts.js";
+import { allDrafts, appendToDraft, draft, setDraft } from "../../store/drafts.js";
 import { onEvent } from "../../store/events.js";
 import { summary } from "../../store/inbox.js";
 import { isJoinedKnown } from "../../store/joined.js";
@@ -94,7 +94,7 @@ function useFormerDraft(channel, thread) {
   useEffect(() => {
     if (!former) return;
     setDraft({ channel: former.channel, thread: former.thread }, { text: "" });
-    setDraft({ channel, thread }, { text: [draft({ channel, thread }).text, former.text].filter(Boolean).join("\n") });
+    appendToDraft({ channel, thread }, former.text);
   }, [former && former.thread]);
 }
 

@@ -6,7 +6,7 @@ import { t } from "../../lib/language.js";
 import { showClock } from "../../lib/time.js";
 import { channel as channelOf, labelOf } from "../../store/channels.js";
 import { connection } from "../../store/connection.js";
-import { draft, setDraft } from "../../store/drafts.js";
+import { appendToDraft, draft, setDraft } from "../../store/drafts.js";
 import { message as messageOf, movedTo } from "../../store/messages.js";
 import { discard, isHeldUp, isSafe, stopTrying, tryAgain } from "../../store/outbox.js";
 import { nameOf, people } from "../../store/people.js";
@@ -78,8 +78,7 @@ function followButton(entry) {
   if (!first || first.channel === entry.channel) return null;
 
   const onClick = () => {
-    const place = { channel: first.channel, thread: first.id };
-    setDraft(place, { text: [draft(place).text, editable(text)].filter(Boolean).join("\n") });
+    appendToDraft({ channel: first.channel, thread: first.id }, editable(text));
     discard(entry);
     go(channelPath(first.channel, first.id, first.id));
   };

@@ -111,8 +111,9 @@ export function content(found, words, isWhole = false) {
 /** Whether only the contents of a file can have caused the hit. @param {Message} found @param {string[]} words */
 function isHitInFile(found, words) {
   const names = found.files?.map(({ name }) => name) ?? [];
+  if (!names.length || !words.length) return false;
   const visible = [readable(found.text, nameOf), found.text, found.forwarded?.text, optionsOf(found), ...names];
-  return names.length > 0 && words.length > 0 && !hits(visible.join("\n"), words).length;
+  return !hits(visible.join("\n"), words).length;
 }
 
 /** @param {string} id of the thread's first message */
