@@ -11,6 +11,7 @@ use crate::channels::attributes::ChannelAttributes;
 use crate::channels::conversations::Details;
 use crate::channels::reads::DescribedChannel;
 use crate::messages::answers::{MessagePage, NotedMessage};
+use crate::messages::extras;
 use crate::messages::reads::{ReadHistory, ReadMessage};
 use crate::request::restrictions;
 use crate::table::kv::{ReadKv, Result, TableError};
@@ -90,6 +91,14 @@ impl Subject {
             | Self::WithDetails(..)
             | Self::DescribedChannel(_) => None,
         }
+    }
+
+    /// Whether the message has a name of its own. It may then be new for its author (`inbox/senders.rs`).
+    pub fn has_sender_name(&self) -> bool {
+        let Self::Message(_, notes) = self else { return false };
+        let is_name =
+            |note: &Note| matches!(note, Note::Extras(json) if extras::has_sender_name(json.as_str().as_bytes()));
+        notes.iter().any(is_name)
     }
 
     /// The channel that the message's forwarded copy names. A reader with a limited reach may not see it.

@@ -8,6 +8,7 @@ use super::mentions::{self, EveryoneMention, Mentions, Stored};
 use super::ops::thread_of;
 use super::reminders;
 use super::rules::Standing;
+use super::senders;
 use crate::channels::{conversations, memberships};
 use crate::request::context::Context;
 use crate::table::failure::Failure;
@@ -28,22 +29,25 @@ const EARLIER_REPLIES_MAX: usize = 50;
 /// Runs after a post of cluster version 10. A plain post to a channel needs nothing.
 /// `call` is set if the text calls all members, and says whether it notifies only the active ones.
 pub(crate) fn posted(context: &mut Context<'_, '_, '_>, channel: &ChannelName, call: Option<bool>) -> Result<()> {
-    let store = &mut *context.store;
-    let author = context.user;
     let id = context.at;
-    let thread = notes::thread(&notes::of(store, channel, id)?);
+    let notes = notes::of(context.store, channel, id)?;
+    let may_be_named = notes.contains(&Note::HasExtras);
+    let sender = &if may_be_named { senders::of_own(context, (channel, id))? } else { context.user.clone() };
+
+    let store = &mut *context.store;
+    let thread = notes::thread(&notes);
     if (call.is_some() || channel.is_direct()) && thread.is_none_or(|(_, is_shown)| is_shown) {
         store.put(
             keys::for_all(channel).key(id),
-            encode(&EveryoneMention { author: author.clone(), is_for_active: call == Some(true) }),
+            encode(&EveryoneMention { sender: sender.clone(), is_for_active: call == Some(true) }),
         );
     }
-    thread.map_or(Ok(()), |(thread, _)| replied(store, author, (channel, thread), id))
+    thread.map_or(Ok(()), |(thread, _)| replied(store, sender, (channel, thread), id))
 }
 
-fn replied(store: &mut Overlay<'_>, author: &UserName, place: MessageKey<'_>, id: Timestamp) -> Result<()> {
+fn replied(store: &mut Overlay<'_>, sender: &UserName, place: MessageKey<'_>, id: Timestamp) -> Result<()> {
     let (channel, thread) = place;
-    follows::sign_reply(store, author, place, id);
+    follows::sign_reply(store, sender, place, id);
     let Followers { is_set_up, resting } = store.read(&keys::followers(thread))?.unwrap_or_default();
     let mut woken = BTreeSet::from_iter(resting);
     woken.extend(mentions::named_by(store, (channel, id))?.into_iter().flatten());
@@ -62,10 +66,10 @@ fn replied(store: &mut Overlay<'_>, author: &UserName, place: MessageKey<'_>, id
             woken.insert(user);
         }
     }
-    woken.insert(author.clone());
+    woken.insert(sender.clone());
     woken.iter().try_for_each(|user| follows::wake(store, user, place, id))?;
     store.put(keys::followers(thread), encode(&Followers { is_set_up: true, resting: Vec::new() }));
-    follows::settle(store, author, place)
+    follows::settle(store, sender, place)
 }
 
 /// The authors of a thread's messages, and the users whom its first message names.
@@ -89,6 +93,7 @@ pub(crate) fn edited(
     mentions: &Mentions,
 ) -> Result<()> {
     let added = mentions::replace(context, (channel, id), &mentions.users)?;
+    let caller = mentions.is_everyone.then(|| senders::of_own(context, (channel, id))).transpose()?;
     let store = &mut *context.store;
     let notes = notes::of(store, channel, id)?;
     let reply = notes::thread(&notes);
@@ -102,9 +107,7 @@ pub(crate) fn edited(
         }
     }
     let key = keys::for_all(channel).key(id);
-    let call = mentions
-        .is_everyone
-        .then(|| EveryoneMention { author: context.user.clone(), is_for_active: mentions.is_for_active });
+    let call = caller.map(|sender| EveryoneMention { sender, is_for_active: mentions.is_for_active });
     let may_call = !channel.is_direct() && reply.is_none_or(|(_, is_shown)| is_shown);
     if may_call && call != store.read(&key)? {
         store.set(key, call.as_ref().map(encode));

@@ -137,9 +137,9 @@ fn may_have_news(
     Ok(later.len() > CHECKED_MAX)
 }
 
-/// Puts the author into the thread's index. Imported replies and those of earlier cluster versions have none.
-pub(super) fn sign_reply(store: &mut Overlay<'_>, author: &UserName, (channel, thread): MessageKey<'_>, id: Timestamp) {
-    store.put(reply(channel, thread, id), author.as_str().into());
+/// Puts the sender into the thread's index. Imported replies and those of earlier cluster versions have none.
+pub(super) fn sign_reply(store: &mut Overlay<'_>, sender: &UserName, (channel, thread): MessageKey<'_>, id: Timestamp) {
+    store.put(reply(channel, thread, id), sender.as_str().into());
 }
 
 /// Whether another user has signed this reply.
@@ -149,8 +149,8 @@ pub(super) fn is_foreign_reply(
     (channel, thread): MessageKey<'_>,
     id: Timestamp,
 ) -> Result<bool> {
-    let author = store.get(&reply(channel, thread, id))?.unwrap_or_default();
-    Ok(!author.is_empty() && author != user.as_str().as_bytes())
+    let sender = store.get(&reply(channel, thread, id))?.unwrap_or_default();
+    Ok(!sender.is_empty() && sender != user.as_str().as_bytes())
 }
 
 /// Removes the records of a thread once its last message has gone. `removed` is the one that goes now.

@@ -4,7 +4,7 @@
 //! records of the user's groups. A hidden reply outlasts the conversation's read position, so a member follows its thread
 //! from the moment at which that position passes it.
 
-use super::{follows, keys};
+use super::{follows, keys, senders};
 use crate::request::context::Context;
 use crate::request::reach;
 use crate::table::keys::{LAST_OF_VERSION_11, id_of, last_group_mention};
@@ -26,7 +26,7 @@ pub(crate) type Joined = (UserName, Timestamp);
 
 #[derive(Serialize, Deserialize)]
 struct Mentioned {
-    author: UserName,
+    sender: UserName,
     groups: Vec<UserName>,
 }
 
@@ -47,7 +47,8 @@ pub(crate) fn set(
         }
     }
     if !found.is_empty() && !reach::is_guest(context.store, context.user)? {
-        put(context.store, (channel, id), &Mentioned { author: context.user.clone(), groups: found });
+        let sender = senders::of_own(context, (channel, id))?;
+        put(context.store, (channel, id), &Mentioned { sender, groups: found });
         if !context.replays(OldRule::NoReadRevisions) {
             raise_last(context.store, (channel, id))?;
         }
@@ -93,7 +94,7 @@ pub(crate) fn named_by(store: &Overlay<'_>, id: Timestamp) -> Result<Vec<UserNam
 
 /// Does not check that the user may read the message.
 pub(crate) fn reaches(store: &Overlay<'_>, user: &UserName, id: Timestamp) -> Result<bool> {
-    let mentioned = store.read::<Mentioned>(&keys::groups_of(id))?.filter(|mentioned| mentioned.author != *user);
+    let mentioned = store.read::<Mentioned>(&keys::groups_of(id))?.filter(|mentioned| mentioned.sender != *user);
     for group in mentioned.iter().flat_map(|mentioned| &mentioned.groups) {
         if groups::joined_at(store, group, user)?.is_some_and(|joined_at| joined_at < id) {
             return Ok(true);

@@ -4,7 +4,7 @@
 //! costs no more, and its item comes a moment later.
 
 use super::choices::{self, Level};
-use super::{follows, mentions};
+use super::{follows, mentions, senders};
 use crate::accounts::{self, attributes};
 use crate::channels::memberships;
 use crate::jobs::{self, JobName};
@@ -54,7 +54,7 @@ pub(crate) fn changed_at(store: &Overlay<'_>) -> Result<Option<Timestamp>> {
     store.read(CHANGED_AT)
 }
 
-/// Puts a message into the inboxes of those of these users who are in its channel. Idempotent.
+/// Puts a message into the inboxes of those of these users who are in its channel, except its sender. Idempotent.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct NoteKeywords {
     pub id: Timestamp,
@@ -72,9 +72,11 @@ struct Reached {
 }
 
 impl NoteKeywords {
-    fn reached(&self, store: &Overlay<'_>) -> Result<Reached, Failure> {
+    /// Before `Feature::NamedSenders`, only the job left out the author.
+    fn reached(&self, store: &Overlay<'_>, skips_sender: bool) -> Result<Reached, Failure> {
         let id = self.id;
-        let channel = blocks::find_block(store, id)?.ok_or(Refusal::MessageNotFound(id))?.channel;
+        let block = blocks::find_block(store, id)?.ok_or(Refusal::MessageNotFound(id))?;
+        let channel = block.channel.clone();
         let notes = notes::of(store, &channel, id)?;
         require(!notes::is_deleted(&notes), Refusal::MessageDeleted(id))?;
 
@@ -85,6 +87,10 @@ impl NoteKeywords {
                 && choices::of(store, user, &channel)?.level != Level::Mute
                 && accounts::find_active(store, user)?.is_some();
             users.extend(is_reached.then(|| user.clone()));
+        }
+        if skips_sender {
+            let sender = senders::of(store, &blocks::read_at(store, &block, id)?.user, (&channel, id))?;
+            users.retain(|user| *user != sender);
         }
         users.truncate(REACHED_MAX.saturating_sub(named.len()));
         require(!users.is_empty(), Refusal::NothingToChange(id))?;
@@ -126,11 +132,12 @@ impl Operation for NoteKeywords {
     }
 
     fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
-        self.reached(store).map(|_| ChannelName::accounts())
+        self.reached(store, true).map(|_| ChannelName::accounts())
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        let Reached { channel, thread, mut named, users } = self.reached(context.store)?;
+        let Reached { channel, thread, mut named, users } =
+            self.reached(context.store, context.has(Feature::NamedSenders))?;
         for user in users {
             if let Some(thread) = thread
                 && context.has(Feature::KeywordsInReplies)

@@ -1,8 +1,8 @@
 //! Finds the users whom a text mentions, stores these mentions, and counts the unread ones.
 
-use super::follows;
 use super::keys::between;
 use super::marks::{self, Pending};
+use super::{follows, senders};
 use crate::accounts;
 use crate::channels::conversations;
 use crate::inbox::group_mentions::{self, Joined};
@@ -39,7 +39,7 @@ pub struct Mentions {
 /// The record of a message for all members.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct EveryoneMention {
-    pub(super) author: UserName,
+    pub(super) sender: UserName,
     pub(super) is_for_active: bool,
 }
 
@@ -102,14 +102,17 @@ pub(crate) fn named_by(store: &Overlay<'_>, (channel, id): MessageKey<'_>) -> Re
     store.read(&keys::mentioned_by(channel, id))
 }
 
-/// Keeps the users that the caller knows and that can read the caller's message.
-fn readers(context: &Context<'_, '_, '_>, channel: &ChannelName, users: &[UserName]) -> Result<Vec<UserName>> {
+/// Keeps the users that the caller knows and that can read the caller's message, except its sender.
+fn readers(context: &Context<'_, '_, '_>, message: MessageKey<'_>, users: &[UserName]) -> Result<Vec<UserName>> {
     let is_open = !accounts::is_closed(context.store)?;
     let mut readers = Vec::new();
-    for user in users.iter().filter(|user| *user != context.user) {
+    for user in users {
+        if user == context.user && senders::of_own(context, message)? == *user {
+            continue;
+        }
         let is_there = is_open || accounts::find_active(context.store, user)?.is_some();
         let is_known = is_there && Reader::user(context.user).knows(context.store, user)?;
-        if is_known && conversations::may_see(context.store, channel, user)? {
+        if is_known && conversations::may_see(context.store, message.0, user)? {
             readers.push(user.clone());
         }
     }
@@ -118,7 +121,7 @@ fn readers(context: &Context<'_, '_, '_>, channel: &ChannelName, users: &[UserNa
 
 /// Stores a mention for each of the users who can read the new message.
 pub(crate) fn put(context: &mut Context<'_, '_, '_>, channel: &ChannelName, users: &[UserName]) -> Result<()> {
-    let readers = readers(context, channel, users)?;
+    let readers = readers(context, (channel, context.at), users)?;
     let record = if context.replays(OldRule::NoInbox) { Vec::new() } else { vec![1] };
     for user in &readers {
         context.store.put(keys::mention(user, channel, context.at), record.clone());
@@ -142,7 +145,7 @@ pub(super) fn replace(
 ) -> Result<Vec<UserName>> {
     let before = named_by(context.store, message)?;
     let mut named = Vec::new();
-    let readers = readers(context, message.0, users)?;
+    let readers = readers(context, message, users)?;
     let mut added = Vec::new();
     let [_, by_keyword] = split_named(context.store, message)?;
     for user in users {

@@ -21,6 +21,7 @@ pub mod reacted;
 pub mod reads;
 pub mod reminders;
 pub mod rules;
+mod senders;
 pub(crate) mod sources;
 pub mod unread_threads;
 

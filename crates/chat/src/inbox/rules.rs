@@ -3,7 +3,7 @@
 use super::choices::{self, Choice, Level};
 use super::marks::{self, Pending};
 use super::mentions::{self, EveryoneMention, Stored};
-use super::{follows, keys};
+use super::{follows, keys, senders};
 use crate::channels::memberships;
 use crate::inbox::group_mentions;
 use crate::table::keys::{imported, read_position};
@@ -108,7 +108,7 @@ impl<'a> Standing<'a> {
             return self.item(id);
         }
         let reason = if self.channel.is_direct() { Reason::Direct } else { Reason::Everyone };
-        let item = (call.author != *self.user).then(|| Item {
+        let item = (call.sender != *self.user).then(|| Item {
             id,
             channel: self.channel.clone(),
             reason,
@@ -190,7 +190,7 @@ impl<'a> Standing<'a> {
         };
         let reaches_members = is_shown && self.joined_at.is_some_and(|joined_at| id > joined_at);
         let call = if reaches_members { store.read::<EveryoneMention>(&keys::for_all(channel).key(id))? } else { None };
-        let is_for_all = call.is_some_and(|call| call.author != **user);
+        let is_for_all = call.is_some_and(|call| call.sender != **user);
         Ok(if channel.is_direct() {
             (is_reply || is_for_all).then_some(Reason::Direct)
         } else if is_reply {
@@ -203,10 +203,13 @@ impl<'a> Standing<'a> {
         })
     }
 
-    /// Whether another user wrote the message here, in contrast to an import.
+    /// Whether another user sent the message here, in contrast to an import.
     fn is_foreign_post(&self, id: Timestamp, notes: &[Note]) -> Result<bool> {
         let Some(block) = blocks::find_block(self.store, id)? else { return Ok(false) };
-        let is_imported = self.store.has(&imported(&self.channel, notes::posted_at(id, notes)))?;
-        Ok(!is_imported && blocks::read_at(self.store, &block, id)?.user != *self.user)
+        if self.store.has(&imported(&self.channel, notes::posted_at(id, notes)))? {
+            return Ok(false);
+        }
+        let author = blocks::read_at(self.store, &block, id)?.user;
+        Ok(author != *self.user || senders::of(self.store, &author, (&self.channel, id))? != author)
     }
 }

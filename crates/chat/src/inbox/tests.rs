@@ -18,7 +18,7 @@ pub(crate) fn team(version: u16) -> Cluster {
 
 impl Cluster {
     /// Writes as the primary would log it.
-    fn enriched(&mut self, by: &str, action: impl Into<Action>) -> Timestamp {
+    pub(crate) fn enriched(&mut self, by: &str, action: impl Into<Action>) -> Timestamp {
         let mut action = action.into();
         action.enrich(None);
         self.by(by, action).expect("written").message().expect("a message").id
@@ -53,7 +53,7 @@ impl Cluster {
     }
 
     /// The new items of all pages, oldest first.
-    fn inbox(&self, name: &str) -> Vec<(Timestamp, Reason)> {
+    pub(crate) fn inbox(&self, name: &str) -> Vec<(Timestamp, Reason)> {
         let (mut all, mut next) = (Vec::new(), Some(None));
         while let Some(before) = next {
             let read = ReadInbox { user: user(name), reasons: Vec::new(), limit: 40, before };

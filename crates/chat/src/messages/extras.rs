@@ -1,4 +1,5 @@
-//! The keys of a message's extras that repeat its text. An edit must not leave the old text in them.
+//! The keys of a message's extras that Lockstep reads: its sender's name, and those that repeat its text. An edit must
+//! not leave the old text in them.
 
 use crate::table::kv::Result;
 use crate::types::names::Extras;
@@ -31,6 +32,12 @@ impl<'de> Visitor<'de> for Members<'de> {
         }
         Ok(self)
     }
+}
+
+/// Whether the extras have a `username`, as each post of a webhook does.
+pub(crate) fn has_sender_name(json: &[u8]) -> bool {
+    let is_name = |(key, value): &(&RawValue, &RawValue)| key.get() == r#""username""# && value.get().starts_with('"');
+    serde_json::from_slice(json).is_ok_and(|Members(all)| all.iter().any(is_name))
 }
 
 /// The extras without their content. `None` if nothing else is left, or if they cannot be read.

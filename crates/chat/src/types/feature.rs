@@ -35,6 +35,8 @@ pub enum Feature {
     ReactionLists,
     /// Changes of a channel leave system messages, and an added member gets an item in the inbox.
     ChannelTraces,
+    /// A post under a name of its own notifies the person whose account it uses.
+    NamedSenders,
 }
 
 impl Feature {
@@ -44,7 +46,7 @@ impl Feature {
             Self::LogReports | Self::ExpiredThreads | Self::ExplicitChannels | Self::GuardedPeerPorts => 14,
             Self::AcknowledgementTimeouts | Self::RestartedPolicies | Self::OwnEnds | Self::KeywordsInReplies => 14,
             Self::Suspensions | Self::ReviewsOfMembers | Self::CreatorsRemove | Self::ReactionLists => 14,
-            Self::ChannelTraces => 14,
+            Self::ChannelTraces | Self::NamedSenders => 14,
         }
     }
 

@@ -125,7 +125,8 @@ impl RecipientGroups {
                     !channel.is_direct() && matches!(group, RecipientGroup::Members(_) | RecipientGroup::Listeners(_));
                 let span = span_of(one, is_bulk);
                 let is_direct_call = channel.is_direct() && call_in(one).is_some();
-                self.add(group, if is_direct_call { span.at_once() } else { span }, Some(&one.event.user));
+                let skipped = (!one.subject.has_sender_name()).then_some(&one.event.user);
+                self.add(group, if is_direct_call { span.at_once() } else { span }, skipped);
             }
         }
         let through = page.events.last().map_or(self.cursor().through, |last| last.event.at);

@@ -70,9 +70,8 @@ impl Keywords {
         if !subject.arrives_with(event) || message.channel.is_direct() {
             return Vec::new();
         }
-        let users = Vec::from_iter(
-            self.users_in(message.text.as_str()).into_iter().filter(|user| **user != message.user).cloned(),
-        );
+        let may_be_new = |user: &&UserName| **user != message.user || subject.has_sender_name();
+        let users = Vec::from_iter(self.users_in(message.text.as_str()).into_iter().filter(may_be_new).cloned());
         users.chunks(KEYWORD_USERS_MAX).map(|users| NoteKeywords { id: message.id, users: users.to_vec() }).collect()
     }
 }

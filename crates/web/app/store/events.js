@@ -43,7 +43,7 @@ import {
 } from "./session.js";
 import { endTyping } from "./signals.js";
 import { arrivesWith } from "./streams.js";
-import { lastReplies, renewThreadStates } from "./thread-reads.js";
+import { noteReply, renewThreadStates } from "./thread-reads.js";
 import { addMessage, countArrival, dropTimelines, resetTimelines } from "./timelines.js";
 import { findNewest, hasUnread, hearOfMention, hearOfNewest, hearOfRead, markRead } from "./unread.js";
 /** @import { Channel, Event, Message } from "../api/types.js" */
@@ -84,12 +84,12 @@ function hearPost(message) {
   // The event of a new private conversation can come before the list that has it.
   const isOwn = isJoined(key) || isPrivate(key);
   const wasRead = !hasUnread(key);
-  if (isOwn && user !== me() && !message.stream && mentionsMe(message)) hearOfMention(key, id);
+  if (isOwn && !isOwnWriting(message) && !message.stream && mentionsMe(message)) hearOfMention(key, id);
   if (isInChannel(message)) {
     hearOfNewest(key, id);
     if (channels.peek(key)?.closed) patchChannel({ name: key, closed: false });
-  } else if (thread && user !== me() && isJoined(key)) {
-    lastReplies.value = new Map(lastReplies.peek()).set(thread, { channel: key, last: id });
+  } else if (thread && !isOwnWriting(message) && isJoined(key)) {
+    noteReply(thread, { channel: key, last: id });
   }
   if (!isOwnWriting(message) || thread || !isJoinedCurrent()) return;
   if (!isUnreadKnown(key)) skipUnread(key, true);
@@ -98,9 +98,9 @@ function hearPost(message) {
 
 /** A streamed message counts at its end. @param {Message} message */
 function hearEnd(message) {
-  const { channel: key, id, user } = message;
+  const { channel: key, id } = message;
   countArrival(message);
-  if (isJoined(key) && user !== me() && mentionsMe(message)) hearOfMention(key, id, true);
+  if (isJoined(key) && !isOwnWriting(message) && mentionsMe(message)) hearOfMention(key, id, true);
 }
 
 /** @param {Event} event @param {string} key */

@@ -184,8 +184,10 @@ addEventListener("pageshow", ({ persisted }) => {
   else if (wasSignedIn) followSignOut();
 });
 
-/**
- * Whether the user has written a message, and so has read it. A member's webhook posts under their account, with a name.
- * @param {{ user: string, extras?: { username?: unknown } | null } | null | undefined} message
- */
-export const isOwnWriting = (message) => message?.user === me() && typeof message.extras?.username !== "string";
+/** @typedef {{ user: string, extras?: { username?: unknown } | null }} Signed */
+
+/** A webhook or a bridge posts under a name of its own, also if it uses a person's account. @param {Signed} message */
+export const hasSenderName = ({ extras }) => typeof extras?.username === "string";
+
+/** Whether the user has written a message, so that it is never new for them. @param {Signed | null | undefined} message */
+export const isOwnWriting = (message) => message?.user === me() && !hasSenderName(message);

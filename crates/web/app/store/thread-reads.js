@@ -25,6 +25,12 @@ const asked = signal(/** @type {Set<string>} */ (new Set()));
 export const isUnreadReply = (thread, { channel, last }) =>
   last > readUpTo(channel) && last > (threadReads.get(thread) ?? "");
 
+/** Also forgets the threads that were read. @param {string} thread @param {{ channel: string, last: string }} reply */
+export function noteReply(thread, reply) {
+  const unread = [...lastReplies.peek()].filter(([id, one]) => isUnreadReply(id, one));
+  lastReplies.value = new Map([...unread, [thread, reply]]);
+}
+
 /** Another device may have read a thread, or followed it. Each thread on the screen is then read again. */
 export const renewThreadStates = () => void (asked.value = new Set());
 

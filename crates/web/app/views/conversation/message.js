@@ -14,7 +14,7 @@ import { isSaved, reminderOf } from "../../store/later.js";
 import { mentionsMe } from "../../store/mentions.js";
 import { countReplies, message as messageOf } from "../../store/messages.js";
 import { channelPath } from "../../store/router.js";
-import { me } from "../../store/session.js";
+import { isOwnWriting, me } from "../../store/session.js";
 import { isGrowing } from "../../store/streams.js";
 import { agentViews } from "../agents/entrance.js";
 import { alertViews } from "../alerts/entrance.js";
@@ -222,7 +222,7 @@ function plainParts(message) {
 /** @param {Message} message @param {Props} props */
 function partsOf(message, props) {
   try {
-    const isForYou = message.user !== me() && mentionsMe(message);
+    const isForYou = !isOwnWriting(message) && mentionsMe(message);
     return { isForYou, label: labelOf(message), body: body(message, props) };
   } catch (error) {
     reportError(error);

@@ -7,6 +7,7 @@ import { showClock, showWhole } from "../../lib/time.js";
 import { Emoji, isEmoji } from "../../emoji/view.js";
 import { t } from "../../lib/language.js";
 import { nameOf, person } from "../../store/people.js";
+import { hasSenderName } from "../../store/session.js";
 import { Avatar, guestMark } from "../ui/avatar.js";
 import { showProfile } from "./entrance.js";
 /** @import { Alert } from "../../api/types.js" */
@@ -28,7 +29,7 @@ export function aliasOf({ extras, user, alert }) {
 }
 
 /** @param {Authored} message */
-const isApp = ({ extras, user }) => typeof extras?.username === "string" || person(user).kind === "bot";
+const isApp = (message) => hasSenderName(message) || person(message.user).kind === "bot";
 
 /** @param {Authored} message */
 export const authorOf = (message) => aliasOf(message) || nameOf(message.user);

@@ -15,7 +15,7 @@ import { lastStored } from "../../store/outbox.js";
 import { loadPeople } from "../../store/people.js";
 import { isQuiet } from "../../store/quiet.js";
 import { openChannel, route } from "../../store/router.js";
-import { me, session } from "../../store/session.js";
+import { isOwnWriting, session } from "../../store/session.js";
 import { gistOf, senderOf } from "../conversation/spoken.js";
 import { announce, liveRegion } from "../ui/announce.js";
 import { newText } from "../ui/back.js";
@@ -98,7 +98,7 @@ function hear(event) {
   if (!message) return;
 
   if (type === "message_deleted") [onScreen, elsewhere].forEach((digest) => digest.drop(message.id));
-  if (!isArrival || message.user === me()) return;
+  if (!isArrival || isOwnWriting(message)) return;
   if (isOnScreen(message)) return onScreen.add(message);
 
   if (mayBeForMe(message, event)) recent = [...recent, message].slice(-RECENT_MAX);

@@ -14,7 +14,7 @@ import { loadPeople } from "../../store/people.js";
 import { playsSound, wantsNotifications } from "../../store/preferences.js";
 import { isQuiet } from "../../store/quiet.js";
 import { channelPath, go, openChannel, route } from "../../store/router.js";
-import { confirmed, me, session } from "../../store/session.js";
+import { confirmed, isOwnWriting, me, session } from "../../store/session.js";
 import { isUserActive } from "../../store/signals.js";
 import { timelineOf } from "../../store/timelines.js";
 import { idAt, onStoredRead, readUpTo } from "../../store/unread.js";
@@ -119,7 +119,7 @@ async function hear(event) {
   if (!message || !(isEdit || isArrival)) return;
   const isLater = type === "message_edited";
   if (threads.size > THREADS_MAX) threads.clear();
-  if (message.user === me()) return void (message.thread && threads.set(message.thread, Promise.resolve(true)));
+  if (isOwnWriting(message)) return void (message.thread && threads.set(message.thread, Promise.resolve(true)));
   if (Date.now() - Date.parse(isLater ? at : message.posted_at) > OLD_MS || !isOn() || isQuiet(session.value)) return;
   const item = () => newItems.value.find((one) => one.id === message.id);
   if (isEdit && (!summary.value || item())) return;
