@@ -12,6 +12,15 @@ pub fn guess_handle(text: &str) -> Option<UserName> {
     UserName::handle(String::from_iter(kept.take(HANDLE_BYTES_MAX - 4)).trim_matches(['.', '_', '-'])).ok()
 }
 
+/// Joins the parts of a person's name. Chinese, Japanese and Korean names begin with the family name.
+pub fn full_name(given: &str, family: &str) -> String {
+    let is_han_or_hangul = |letter| matches!(letter, '\u{3400}'..='\u{9fff}' | '\u{ac00}'..='\u{d7a3}' | '\u{20000}'..);
+    let is_family_first =
+        family.trim().starts_with(is_han_or_hangul) && !given.contains(|letter: char| letter.is_ascii_alphabetic());
+    let parts = if is_family_first { [family, given] } else { [given, family] };
+    Vec::from_iter(parts.into_iter().flat_map(str::split_whitespace)).join(" ")
+}
+
 /// The channel that a path names. `#general` and `General` mean `general`, because no channel can have these names. The
 /// generated names of private conversations keep their capitals.
 pub fn channel(text: &str) -> Result<ChannelName, Invalid> {

@@ -46,8 +46,8 @@ fn external_id(user: &Value) -> &str {
 
 /// Without `active`, a known person keeps their state.
 fn person(user: &Value, was_active: bool) -> Person {
-    let parts =
-        Vec::from_iter(["givenName", "familyName"].iter().filter_map(|part| user["name"][part].as_str())).join(" ");
+    let [given, family] = ["givenName", "familyName"].map(|part| user["name"][part].as_str().unwrap_or_default());
+    let parts = names::full_name(given, family);
     let name = user["displayName"].as_str().or(user["name"]["formatted"].as_str()).unwrap_or(&parts);
     Person {
         id: external_id(user).to_owned(),

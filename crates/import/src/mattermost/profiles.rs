@@ -15,7 +15,7 @@ const PICTURE_BYTES_MAX: u64 = 16 << 20;
 
 pub(super) fn person(named: &Named) -> Option<Person> {
     let record = named.record.as_ref()?;
-    let full_name = format!("{} {}", record.first_name.trim(), record.last_name.trim());
+    let full_name = lockstep_parse::names::full_name(&record.first_name, &record.last_name);
     Some(Person {
         id: named.id.clone(),
         key: named.id.clone(),

@@ -3,6 +3,7 @@
 use super::cells::{self, Row, Word};
 use super::headings::Heading;
 use super::{Entry, Flaw};
+use crate::names;
 use std::collections::HashSet;
 
 pub(super) struct Columns {
@@ -46,7 +47,7 @@ impl Columns {
         let address = self.address(row, handle.is_some());
         let is_inactive = self.headings.iter().zip(&row.cells).any(|(heading, cell)| heading.leaves_out(cell));
         let is_guest = self.headings.iter().zip(&row.cells).any(|(heading, cell)| heading.marks_guest(cell));
-        let fault = is_inactive.then_some(Flaw::Inactive).or(is_guest.then_some(Flaw::Guest)).or(address.err());
+        let fault = is_guest.then_some(Flaw::Guest).or(is_inactive.then_some(Flaw::Inactive)).or(address.err());
         let entry = Entry { line: row.line, name: self.name(row), handle, address: address.unwrap_or(None), fault };
         if entry.text().is_empty() { Entry::faulty(row.line, row.text, fault.unwrap_or(Flaw::Nobody)) } else { entry }
     }
@@ -91,7 +92,9 @@ impl Columns {
         if is_part {
             parts[usize::from(has_column[0])].clone_from(&name);
         }
-        let joined = parts.join(" ").trim().to_owned();
+        let [given, family] = &parts;
+        let family = [text(Heading::MiddleName), family.clone(), text(Heading::SecondFamilyName)].join(" ");
+        let joined = names::full_name(given, &family);
         let whole = if is_part { String::new() } else { name };
         let both = if parts.contains(&String::new()) { String::new() } else { joined.clone() };
         let choices = [text(Heading::FullName), whole, both, text(Heading::DisplayName), joined];

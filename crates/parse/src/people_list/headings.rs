@@ -8,7 +8,10 @@ pub(super) enum Heading {
     /// Often a nickname, so the other names go first.
     DisplayName,
     GivenName,
+    /// Also a prefix of the family name, such as "van der".
+    MiddleName,
     FamilyName,
+    SecondFamilyName,
     Handle,
     Address,
     /// The person's second or private address.
@@ -21,7 +24,10 @@ pub(super) enum Heading {
     /// Tells members from guests.
     Kind,
     Enabled,
+    /// A flag or a date that marks a person who has left, or a bot.
     Disabled,
+    /// A flag that marks a guest.
+    Guest,
     Unknown,
 }
 
@@ -37,23 +43,19 @@ const KNOWN: [(Heading, &str); 11] = [
     (Heading::GivenName, "firstname first givenname forename vorname prenom voornaam fornamn imie 名"),
     (
         Heading::FamilyName,
-        "lastname last familyname surname nachname familienname nomdefamille apellido apellidos \
+        "lastname last familyname surname nachname familienname nomdefamille apellido apellidos primerapellido \
     cognome sobrenome achternaam efternamn nazwisko 姓",
     ),
+    (Heading::MiddleName, "middlename zweitervorname deuxiemeprenom segundonombre tussenvoegsel"),
+    (Heading::SecondFamilyName, "segundoapellido"),
     (Heading::Handle, "username handle benutzername nomdutilisateur"),
     (
         Heading::MaybeAddress,
         "address adresse login userprincipalname upn benutzerprinzipalname \
     nomdutilisateurprincipal",
     ),
-    (Heading::Status, "status accountstatus userstatus employmentstatus kontostatus statut etat"),
     (Heading::Kind, "usertype accounttype benutzertyp kontotyp typedutilisateur role rolle"),
     (Heading::Enabled, "accountenabled enabled active isactive aktiv aktiviert actif"),
-    (
-        Heading::Disabled,
-        "disabled suspended deactivated archived deleted blockcredential gesperrt deaktiviert \
-    desactive",
-    ),
 ];
 
 /// A heading of the person's own address has only such words. With any other word, it may be somebody else's.
@@ -66,9 +68,15 @@ const FOREIGN: &str = "manager supervisor boss reportsto lead assistant assisten
     owner parent guardian spouse emergency invitedby createdby vorgesetzt leiter leitung \
     chef notfall responsable superieur urgence note notiz comment bemerkung remarque";
 
-const INACTIVE: &str = "deactivated deprovisioned disabled suspended archived deleted inactive terminated left \
-    blocked bot deaktiviert inaktiv gesperrt geloscht ausgeschieden ausgetreten desactive \
-    desactivee inactif suspendu suspendue supprime";
+/// A heading that begins or ends with such a word names a status.
+const STATUS_FIRST: &str = "statut etat estado";
+const STATUS_LAST: &str = "status 状態 ステータス";
+const DISABLED: &str = "disabled suspended deactivated inactive archived deleted deletion blocked blockcredential \
+    terminat isbot gesperrt deaktiviert austritt desactive";
+
+/// Only these values of a status lead to an invitation. Any other wording may mean that the person has left.
+const ACTIVE: &str = "active enabled employed current fulltime parttime member admin owner primaryowner invited staged \
+    provisioned aktiv aktiviert vollzeit teilzeit mitglied actif membre activo activa 有効 在籍";
 const GUEST: &str = "guest gast invite external extern externe";
 const YES: &str = "true yes y x 1 wahr ja vrai oui";
 const NO: &str = "false no n 0 falsch nein faux non";
@@ -102,25 +110,36 @@ impl Heading {
             None if mentions(FOREIGN) => Self::Foreign,
             None if mentions(MAIL) && consists_of(key, &[MAIL, BESIDE_MAIL]) => Self::Address,
             None if mentions(MAIL) && consists_of(key, &[MAIL, BESIDE_MAIL, SECOND]) => Self::SecondAddress,
+            None if mentions(DISABLED) => Self::Disabled,
+            None if STATUS_FIRST.split(' ').any(|word| key.starts_with(word)) => Self::Status,
+            None if STATUS_LAST.split(' ').any(|word| key.ends_with(word)) => Self::Status,
+            None if mentions("guest isrestricted") => Self::Guest,
             None => Self::Unknown,
         }
     }
 
     /// Only these make a line the head of a table. The other words are also usual in rows.
     pub fn names_person(self) -> bool {
-        !matches!(self, Self::Foreign | Self::Status | Self::Kind | Self::Enabled | Self::Disabled | Self::Unknown)
+        let is_state = matches!(self, Self::Status | Self::Kind | Self::Enabled | Self::Disabled | Self::Guest);
+        !is_state && !matches!(self, Self::Foreign | Self::Unknown)
     }
 
     /// Slack writes "Single-Channel Guest" as a status, and Entra puts a mark into the principal name.
     pub fn marks_guest(self, cell: &str) -> bool {
         let says_so = || cell.split([' ', '-', '_', '(']).any(|word| has(GUEST, &key(word)));
-        cell.contains("#EXT#") || (matches!(self, Self::Status | Self::Kind) && says_so())
+        let is_flagged = self == Self::Guest && !is_one_of(&[NO], cell);
+        cell.contains("#EXT#") || is_flagged || (matches!(self, Self::Status | Self::Kind) && says_so())
     }
 
-    /// Exports of members also list people who have left.
+    /// Exports of members also list people who have left, in any wording. So a cell must say that the person is active.
     pub fn leaves_out(self, cell: &str) -> bool {
-        let words = [(Self::Status, INACTIVE), (Self::Enabled, NO), (Self::Disabled, YES)];
-        let says = |words| cell.split([' ', '(']).next().is_some_and(|word| has(words, &key(word)));
-        words.into_iter().any(|(heading, words)| heading == self && says(words))
+        (matches!(self, Self::Status | Self::Enabled) && !is_one_of(&[ACTIVE, YES], cell))
+            || (self == Self::Disabled && !is_one_of(&[NO], cell))
     }
+}
+
+/// An empty cell counts, too. A remark in parentheses is ignored.
+fn is_one_of(lists: &[&str], cell: &str) -> bool {
+    let key = key(cell.split(" (").next().unwrap_or(cell));
+    cell.trim_matches([' ', '-']).is_empty() || lists.iter().any(|words| has(words, &key))
 }

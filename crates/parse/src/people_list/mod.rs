@@ -49,7 +49,9 @@ impl Flaw {
             Self::AboveHeadings => "this line is above the headings; if it names a person, move it below them",
             Self::Shifted => "this row has more cells than headings; put a cell with a separator in quotation marks",
             Self::Joined => "this row may join several people; remove its line breaks or stray quotation marks",
-            Self::Inactive => "this row's status is not that of an active person; clear it to invite them",
+            Self::Inactive => {
+                "this row's status does not say that the person is active; if they are, clear that cell or remove its column"
+            }
             Self::Guest => "this row is of a guest, and a list makes members; invite the person as a guest instead",
             Self::WhoseAddress => {
                 "this address may be somebody else's; put the person's own alone under Email, or clear it"

@@ -52,6 +52,41 @@ fn a_list_makes_no_guest_a_member_and_no_person_two() {
 }
 
 #[test]
+fn only_a_status_that_is_known_as_active_leads_to_an_invitation() {
+    for (heading, active, other, fault) in [
+        ("Employee Status", "Active", "Terminated", "Inactive"),
+        ("Member status", "", "Deactivated", "Inactive"),
+        ("Status", "Active (on leave)", "Not active", "Inactive"),
+        ("Status", "Full-time", "Former employee", "Inactive"),
+        ("Status", "aktiv", "nicht aktiv", "Inactive"),
+        ("Status", "-", "✗", "Inactive"),
+        ("Statut", "Actif", "Sorti", "Inactive"),
+        ("Active", "yes", "until May", "Inactive"),
+        ("Is Deleted", "False", "True", "Inactive"),
+        ("AccountDisabled", "0", "True", "Inactive"),
+        ("Termination date", "", "2024-05-31", "Inactive"),
+        ("is_bot", "False", "True", "Inactive"),
+        ("is_guest", "False", "True", "Guest"),
+    ] {
+        let list = format!("Name,Email,{heading}\nAl,al@x.org,{active}\nEx,ex@x.org,{other}");
+        check(&[(&list, &format!("al/Al/al@x.org | 3 {fault}"))]);
+    }
+}
+
+#[test]
+fn a_name_keeps_all_its_parts_in_the_order_of_its_language() {
+    check(&[
+        ("姓,名,メールアドレス\n山田,太郎,taro@x.jp", "taro/山田 太郎/taro@x.jp"),
+        (
+            "First name,Last name,Email\n민준,김,kim@x.kr\nジョン,スミス,jo@x.jp",
+            "kim/김 민준/kim@x.kr | jo/ジョン スミス/jo@x.jp",
+        ),
+        ("Nombre;Primer apellido;Segundo apellido;Email\nAna;Paz;Gil;ana@x.es", "ana/Ana Paz Gil/ana@x.es"),
+        ("Voornaam;Tussenvoegsel;Achternaam;Email\nJan;van der;Berg;jan@x.nl", "jan/Jan van der Berg/jan@x.nl"),
+    ]);
+}
+
+#[test]
 fn the_exports_of_address_books_are_read() {
     check(&[
         // Google Contacts

@@ -225,7 +225,7 @@ impl Draft {
 
     /// The chosen name, or else one that is made from the bot's name or the title.
     pub fn name(&self, chosen: Option<&str>) -> Result<UserName, Invalid> {
-        let shown = self.bot_name.as_ref().unwrap_or(&self.settings.title).to_ascii_lowercase();
+        let shown = lockstep_text::fold(self.bot_name.as_ref().unwrap_or(&self.settings.title));
         let words = shown.split(|one: char| !one.is_ascii_alphanumeric() && one != '_').filter(|word| !word.is_empty());
         let made = Vec::from_iter(words).join("-");
         let name = chosen.map(|name| name.trim().trim_start_matches('@')).filter(|name| !name.is_empty());
@@ -238,6 +238,12 @@ impl Draft {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_username_of_a_bot_keeps_its_accented_letters() {
+        let draft = Draft { bot_name: Some("Müller Büro".to_owned()), ..Draft::default() };
+        assert_eq!(draft.name(None).expect("a name").as_str(), "muller-buro");
+    }
 
     #[test]
     fn a_reserved_key_of_a_manifest_starts_no_second_parser() {
