@@ -45,7 +45,10 @@ async fn post_answers_201_with_the_message_and_its_receipt() {
     assert_eq!(reply.body, expected);
     let receipt = ["lockstep-view", "lockstep-index", "lockstep-copies"].map(|name| reply.header(name));
     assert_eq!(receipt, ["7", "42", "3"]);
-    assert_eq!((reply.header("content-type"), reply.header("cache-control")), ("application/json", "no-store"));
+    assert_eq!(
+        (reply.header("content-type"), reply.header("cache-control")),
+        ("application/json; charset=utf-8", "no-store")
+    );
 
     let calls = server.calls();
     let Operation { owner, action, .. } = operation(&calls[0]);

@@ -115,12 +115,7 @@ pub fn run(arguments: &Backup) -> Result<ExitCode, CommandError> {
         return Ok(ExitCode::SUCCESS);
     }
     let Some(file) = file else { return Err(CommandError::usage("name the file to write")) };
-    if file == Path::new("-") {
-        return Err(CommandError::new(
-            "a backup cannot go to the standard output, because a failure would leave half a backup there. Name a \
-             file, and copy it afterwards",
-        ));
-    }
+    super::refuse_standard_output(file, "a backup")?;
     let config = &config.find()?;
     let since = since.as_ref().map(|earlier| check_file(earlier)).transpose()?;
     let backup = FileBackup {

@@ -96,6 +96,7 @@ pub(super) fn into_file<T>(
     path: &Path,
     write: impl FnOnce(&Path, File, &CancellationToken) -> Result<T, CommandError>,
 ) -> Result<T, CommandError> {
+    super::refuse_standard_output(path, "an export")?;
     let taken = || CommandError::new(format!("{}: the file exists; choose another name", path.display()));
     if path.symlink_metadata().is_ok() {
         return Err(taken());

@@ -43,6 +43,7 @@ fn an_export_or_a_failed_backup_does_not_count_as_a_backup() {
     site.operate(&["auth", "on"]).is(0, &[]);
     site.operate(&["export", "jsonl", "all.jsonl"]).is(0, &[]);
     site.operate(&["backup", "-"]).is(1, &["cannot go to the standard output", "Name a file"]);
+    site.operate(&["export", "jsonl", "-"]).is(1, &["an export cannot go to the standard output"]);
     assert!(!site.path("-").exists());
     site.operate(&["backup", "no-folder/a.backup"]).is(1, &["no-folder"]);
     site.wait_for(STATUS, 0, &["Last backup: none is known"]);

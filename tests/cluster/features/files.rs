@@ -77,7 +77,7 @@ fn a_file_goes_with_its_message_and_a_bad_one_is_refused() {
     let found = read();
     let header = |name: &str| found.header(name).unwrap_or_default().to_owned();
     assert_eq!(header("content-type"), "application/octet-stream", "a browser must not run it");
-    assert!(header("content-disposition").starts_with("attachment;"), "{found:?}");
+    assert_eq!(header("content-disposition"), r#"attachment; filename="page.html"; filename*=UTF-8''page%2Ehtml"#);
     assert!(header("content-security-policy").contains("sandbox"), "{found:?}");
 
     let body = json!({ "text": "see this", "files": [id], "extras": { "z": 1, "a": [2.50] } });

@@ -228,3 +228,25 @@ async fn a_private_channel_shows_to_its_members_alone() {
     operator(&cluster, &["user", "disable", "bob"]);
     assert_eq!(outsider.json().await, Value::Null, "the socket ends with its token");
 }
+
+#[test]
+fn a_history_with_only_oldest_pages_forward_from_there() {
+    let cluster = Cluster::ready(SMALL_WITH_EDITS);
+    let channel = call(&cluster, ANN, "conversations.create", json!({ "name": "plans" }))["channel"]["id"].clone();
+    let post =
+        |number| call(&cluster, ANN, "chat.postMessage", json!({ "channel": channel, "text": format!("m{number}") }));
+    let ids = Vec::from_iter((0..7).map(|number| post(number)["ts"].clone()));
+    let read = |mut bounds: Value| {
+        (bounds["channel"], bounds["limit"]) = (channel.clone(), json!(2));
+        let page = call(&cluster, ANN, "conversations.history", bounds);
+        let texts =
+            Value::from_iter(page["messages"].as_array().expect("messages").iter().map(|one| one["text"].clone()));
+        (texts, page["response_metadata"]["next_cursor"].clone())
+    };
+
+    let (first, cursor) = read(json!({ "oldest": ids[1] }));
+    assert_eq!(first, json!(["m3", "m2"]));
+    assert_eq!(read(json!({ "oldest": ids[1], "cursor": cursor })).0, json!(["m5", "m4"]));
+    assert_eq!(read(json!({ "oldest": ids[1], "latest": ids[6] })).0, json!(["m5", "m4"]));
+    assert_eq!(read(json!({ "oldest": "0" })).0, json!(["m6", "m5"]));
+}

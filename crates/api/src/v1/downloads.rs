@@ -88,7 +88,7 @@ impl Answer for PdfBytes {
 }
 
 fn shown_as_pdf(mut response: HttpResponse, info: &FileInfo) -> HttpResponse {
-    let place = format!("inline; filename*=UTF-8''{}", utf8_percent_encode(info.name.as_str(), NON_ALPHANUMERIC));
+    let place = disposition("inline", info.name.as_str());
     let headers = response.headers_mut();
     headers.insert(CONTENT_TYPE, HeaderValue::from_static(PDF));
     headers.insert(CONTENT_SECURITY_POLICY, HeaderValue::from_static(PDF_POLICY));
@@ -151,10 +151,15 @@ pub(super) fn is_cached(request: &HttpRequest, tag: &EntityTag) -> bool {
     }
 }
 
+/// Some clients, such as `curl -OJ`, read only the plain `filename`, which cannot hold every character.
+fn disposition(kind: &str, name: &str) -> String {
+    let plain = name.replace(|sign: char| !sign.is_ascii_alphanumeric() && !" .,-_+()".contains(sign), "_");
+    format!("{kind}; filename=\"{plain}\"; filename*=UTF-8''{}", utf8_percent_encode(name, NON_ALPHANUMERIC))
+}
+
 /// The headers of a download, or of a 304 answer.
 pub(super) fn head(request: &HttpRequest, status: StatusCode, tag: EntityTag, info: &FileInfo) -> HttpResponseBuilder {
     let kind = served_type(info.kind.as_str());
-    let name = utf8_percent_encode(info.name.as_str(), NON_ALPHANUMERIC);
     // Players ignore `attachment`. So a browser opens nothing but images as a document of this origin.
     let place = if IMAGES.contains(&kind) { "inline" } else { "attachment" };
     // A cache must revalidate, so that it shows no deleted file, and no file to a former member.
@@ -166,7 +171,7 @@ pub(super) fn head(request: &HttpRequest, status: StatusCode, tag: EntityTag, in
         .insert_header((CACHE_CONTROL, caching))
         .insert_header((ETAG, tag))
         .insert_header((CONTENT_SECURITY_POLICY, POLICY))
-        .insert_header((CONTENT_DISPOSITION, format!("{place}; filename*=UTF-8''{name}")))
+        .insert_header((CONTENT_DISPOSITION, disposition(place, info.name.as_str())))
         .insert_header((CONTENT_TYPE, kind));
     response
 }

@@ -17,7 +17,7 @@ use crate::service::Caller;
 use crate::state::ClientApi;
 use actix_web::body::{BodySize, MessageBody};
 use actix_web::http::header::{
-    CACHE_CONTROL, ContentType, HeaderName, HeaderValue, SET_COOKIE, STRICT_TRANSPORT_SECURITY, X_CONTENT_TYPE_OPTIONS,
+    CACHE_CONTROL, HeaderName, HeaderValue, SET_COOKIE, STRICT_TRANSPORT_SECURITY, X_CONTENT_TYPE_OPTIONS,
 };
 use actix_web::http::{ConnectionType, Method, Version};
 use actix_web::{HttpRequest, HttpResponse, ResponseError, web};
@@ -248,6 +248,8 @@ async fn identify<'a>(
     Ok((caller, None))
 }
 
+/// Without the charset, Windows PowerShell reads a response as Latin-1.
+const JSON_IN_UTF_8: HeaderValue = HeaderValue::from_static("application/json; charset=utf-8");
 const VIEW: HeaderName = HeaderName::from_static("lockstep-view");
 const INDEX: HeaderName = HeaderName::from_static("lockstep-index");
 const COPIES: HeaderName = HeaderName::from_static("lockstep-copies");
@@ -260,7 +262,7 @@ fn response(output: Output, receipt: Option<Receipt>) -> HttpResponse {
             for cookie in cookies {
                 response.append_header((SET_COOKIE, cookie));
             }
-            response.content_type(ContentType::json()).body(json)
+            response.content_type(JSON_IN_UTF_8).body(json)
         }
     };
     if let Some(Receipt { view, index, copies }) = receipt {

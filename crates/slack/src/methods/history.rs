@@ -130,7 +130,15 @@ impl SlackRequest<'_> {
     pub async fn history(&self) -> Answer {
         let channel = self.channel()?;
         let query = |page| ReadWithoutHiddenReplies { channel: channel.clone(), page };
-        let (messages, next) = self.messages(None, self.page(false, self.parameters.limit()?)?, query).await?;
+        // With `oldest` alone, the pages go forward from there, so that a poller skips no message of a backlog.
+        let is_set = |bound: Option<Timestamp>| bound > Some(Timestamp(0));
+        let is_forward =
+            is_set(self.bound("oldest", "invalid_ts_oldest")?) && !is_set(self.bound("latest", "invalid_ts_latest")?);
+
+        let (mut messages, next) = self.messages(None, self.page(is_forward, self.parameters.limit()?)?, query).await?;
+        if is_forward {
+            messages.reverse();
+        }
         Ok(paged(json!({ "messages": messages, "pin_count": 0 }), next))
     }
 

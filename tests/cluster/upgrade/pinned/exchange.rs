@@ -74,6 +74,10 @@ impl Answer {
                 "x-oauth-scopes" => has_scopes(now),
                 // A browser kept files after its sign-out.
                 "cache-control" if value == "private, no-cache" => now == value || now == "private, no-store",
+                // A later release may add parameters, such as a charset.
+                "content-type" | "content-disposition" => {
+                    value.split("; ").all(|part| now.split("; ").any(|known| known == part))
+                }
                 _ => now == value,
             };
             if !other.headers.get(name).is_some_and(fits) {
