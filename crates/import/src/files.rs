@@ -4,7 +4,7 @@
 //! names in another encoding. All of that is the same archive. Nothing is unpacked to the disk.
 
 use crate::unreadable::Unreadable;
-use lockstep_parse::encodings::characters;
+use lockstep_parse::encodings::{UTF_8, decode};
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{BufReader, ErrorKind, Read};
@@ -193,8 +193,7 @@ impl Files {
 
     /// The text of all files with this path. None if there is no such file, or if one is damaged or too large.
     pub fn read(&mut self, path: &str) -> Option<String> {
-        let text =
-            |bytes: Vec<u8>| characters(&bytes, None).unwrap_or_else(|_| String::from_utf8_lossy(&bytes)).into_owned();
+        let text = |bytes: Vec<u8>| decode(&bytes, UTF_8).text.into_owned();
         self.all.get(path)?.iter().map(|file| self.place.read(file).map(text)).collect()
     }
 }

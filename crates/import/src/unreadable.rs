@@ -1,5 +1,6 @@
 //! The reasons why an export is refused. Each text follows the path of the export.
 
+use lockstep_parse::encodings::Undecodable;
 use zip::result::ZipError;
 
 /// Why an archive cannot be imported.
@@ -13,6 +14,8 @@ pub enum Unreadable {
     Packed(&'static str),
     #[error("is a single JSON file, and no archive: import the folder that has channels.json, or its zip")]
     Json,
+    #[error("{0}. Save it as UTF-8")]
+    Encoding(Undecodable),
     #[error(
         "has a {0} that is empty, cut short or no JSON list. Nothing was written: repair the file, or download the \
          export again"

@@ -1,90 +1,109 @@
-//! Turns bytes into text, in the encodings that programs send.
+//! Turns bytes into text. Every input of the program passes through [`decode`].
 
-use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
+use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
+pub use encoding_rs::{Encoding, UTF_8};
 use std::borrow::Cow;
 
-/// The reason, for people.
-#[derive(Debug, PartialEq, Eq)]
-pub struct Undecodable(pub String);
+/// A guess examines this much, from the first byte beyond ASCII on.
+const SAMPLE_BYTES: usize = 4 << 10;
 
-/// Detects UTF-16 without a byte order mark. This works if exactly one byte of the first character is 0, as in ASCII
-/// characters.
-pub fn utf_16(body: &[u8]) -> Option<&'static Encoding> {
-    match body {
-        [0, 1..=255, ..] => Some(UTF_16BE),
-        [1..=255, 0, ..] => Some(UTF_16LE),
-        _ => None,
-    }
+pub struct Decoded<'a> {
+    /// U+FFFD replaces the bytes that are invalid in the encoding.
+    pub text: Cow<'a, str>,
+    encoding: &'static Encoding,
+    has_invalid_bytes: bool,
 }
 
-/// Decodes the body. A byte order mark decides first, then the zero bytes of UTF-16. Otherwise valid UTF-8 takes
-/// precedence over `charset`.
-pub fn characters<'a>(body: &'a [u8], charset: Option<&str>) -> Result<Cow<'a, str>, Undecodable> {
-    if let Some((encoding, mark_bytes)) = Encoding::for_bom(body) {
-        return decoded(encoding, &body[mark_bytes..]);
-    }
-    if let Some(encoding) = utf_16(body) {
-        return decoded(encoding, body);
-    }
-    let error = match std::str::from_utf8(body) {
-        Ok(text) => return Ok(Cow::Borrowed(text)),
-        Err(error) => error,
-    };
-    match charset.and_then(|name| Encoding::for_label(name.as_bytes())) {
-        Some(encoding) if encoding != UTF_8 => decoded(encoding, body),
-        Some(_) | None => Err(not_utf_8(body, error.valid_up_to())),
-    }
+/// Why bytes are not text. The message lacks its subject: "the body", or the name of a file.
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Undecodable {
+    #[error("has bytes that are not {encoding} in line {line}, and may be in an older encoding such as Windows-1252")]
+    InvalidBytes { encoding: &'static str, line: usize },
+    #[error("has zero bytes, so it is either not text, or UTF-16 without a byte order mark")]
+    ZeroBytes,
 }
 
-/// Decodes the beginning of a file by its byte order mark, or else as UTF-8. Invalid bytes become U+FFFD.
-pub fn lossy(bytes: &[u8]) -> Cow<'_, str> {
-    UTF_8.decode(bytes).0
+/// A byte order mark overrides `encoding`, and is removed.
+pub fn decode<'a>(bytes: &'a [u8], encoding: &'static Encoding) -> Decoded<'a> {
+    let (text, encoding, has_invalid_bytes) = encoding.decode(bytes);
+    Decoded { text, encoding, has_invalid_bytes }
 }
 
-fn decoded<'a>(encoding: &'static Encoding, body: &'a [u8]) -> Result<Cow<'a, str>, Undecodable> {
-    let text = encoding.decode_without_bom_handling_and_without_replacement(body);
-    text.ok_or_else(|| Undecodable(format!("the body is not valid {}. Send UTF-8", encoding.name())))
+/// The encoding that a `charset` parameter names, or else UTF-8.
+pub fn declared(charset: Option<&str>) -> &'static Encoding {
+    charset.and_then(|name| Encoding::for_label(name.as_bytes())).unwrap_or(UTF_8)
 }
 
-fn not_utf_8(body: &[u8], at: usize) -> Undecodable {
-    let byte = body.get(at).copied().unwrap_or_default();
-    Undecodable(format!(
-        "the body is not UTF-8: byte {at} is {byte:#04x}. Send UTF-8, or name the encoding, such as Content-Type: text/plain; \
-         charset=windows-1252"
-    ))
+/// The likely encoding of a document that declares none, as Firefox guesses it. The bytes may end inside a character.
+///
+/// Use it only for a text that is shown or searched. A wrong guess must never change what is stored.
+pub fn guess(bytes: &[u8]) -> &'static Encoding {
+    let sample = &bytes[..bytes.len().min(Encoding::ascii_valid_up_to(bytes) + SAMPLE_BYTES)];
+    let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
+    detector.feed(sample, false);
+    detector.guess(None, Utf8Detection::Allow)
+}
+
+impl<'a> Decoded<'a> {
+    pub fn error(&self) -> Option<Undecodable> {
+        if self.text.contains('\0') {
+            return Some(Undecodable::ZeroBytes);
+        }
+        self.has_invalid_bytes.then(|| {
+            let valid = self.text.split(char::REPLACEMENT_CHARACTER).next().unwrap_or_default();
+            Undecodable::InvalidBytes { encoding: self.encoding.name(), line: 1 + valid.matches('\n').count() }
+        })
+    }
+
+    /// The text, unless a part of it was lost.
+    pub fn strict(self) -> Result<Cow<'a, str>, Undecodable> {
+        self.error().map_or(Ok(self.text), Err)
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    #[test]
-    fn text_is_read_in_the_encodings_that_programs_send() {
-        let text = "{\"text\": \"Gr\u{fc}\u{df}e \u{1f44b}\"}";
-        let utf_16: Vec<u16> = text.encode_utf16().collect();
-        let little: Vec<u8> = utf_16.iter().flat_map(|unit| unit.to_le_bytes()).collect();
-        let big: Vec<u8> = utf_16.iter().flat_map(|unit| unit.to_be_bytes()).collect();
-        let marked = |mark: &[u8], bytes: &[u8]| [mark, bytes].concat();
-        for bytes in [
-            text.as_bytes().to_vec(),
-            marked(&[0xef, 0xbb, 0xbf], text.as_bytes()),
-            marked(&[0xff, 0xfe], &little),
-            marked(&[0xfe, 0xff], &big),
-            little,
-            big,
-        ] {
-            assert_eq!(characters(&bytes, None).expect("text"), text, "{bytes:?}");
-        }
-        assert_eq!(characters(b"Gr\xfc\xdfe", Some("latin1")).expect("text"), "Gr\u{fc}\u{df}e");
-        assert_eq!(characters("\u{fc}".as_bytes(), Some("latin1")).expect("text"), "\u{fc}", "the charset is wrong");
+    fn read(bytes: &[u8], charset: Option<&str>) -> Result<String, Undecodable> {
+        decode(bytes, declared(charset)).strict().map(Cow::into_owned)
+    }
+
+    fn utf_16(text: &str, bytes_of: fn(u16) -> [u8; 2]) -> Vec<u8> {
+        text.encode_utf16().flat_map(bytes_of).collect()
     }
 
     #[test]
-    fn an_unknown_encoding_is_named_with_the_byte_that_shows_it() {
-        for charset in [None, Some("utf-8"), Some("no-such-charset")] {
-            let Err(Undecodable(reason)) = characters(b"ab\xfc", charset) else { panic!("it is no UTF-8") };
-            assert!(reason.contains("byte 2 is 0xfc"), "{reason}");
+    fn a_byte_order_mark_or_a_charset_names_the_encoding() {
+        for (bytes, charset) in [
+            ("Grüße".as_bytes().to_vec(), None),
+            ("\u{feff}Grüße".as_bytes().to_vec(), Some("latin1")),
+            (utf_16("\u{feff}Grüße", u16::to_le_bytes), None),
+            (utf_16("\u{feff}Grüße", u16::to_be_bytes), None),
+            (utf_16("Grüße", u16::to_le_bytes), Some("utf-16")),
+            (b"Gr\xfc\xdfe".to_vec(), Some("latin1")),
+        ] {
+            assert_eq!(read(&bytes, charset).as_deref(), Ok("Grüße"), "{bytes:?}");
         }
-        assert!(characters(&[0xff, 0xfe, 0x00], None).is_err(), "half a character");
+    }
+
+    #[test]
+    fn an_undeclared_encoding_is_refused_with_its_cause() {
+        for charset in [None, Some("utf-8"), Some("no-such-charset")] {
+            assert_eq!(read(b"a\nb\xfc", charset), Err(Undecodable::InvalidBytes { encoding: "UTF-8", line: 2 }));
+        }
+        assert_eq!(read(&utf_16("Grüße", u16::to_le_bytes), None), Err(Undecodable::ZeroBytes));
+    }
+
+    #[test]
+    fn the_encoding_of_a_document_is_guessed_from_its_first_letters_beyond_ascii() {
+        let log = "started\n".repeat(1_000);
+        for (label, words) in
+            [("utf-8", "Viele Grüße"), ("latin1", "Viele Grüße"), ("shift_jis", "会議の資料を送ります")]
+        {
+            let text = log.clone() + words;
+            let (bytes, ..) = declared(Some(label)).encode(&text);
+            assert_eq!(decode(&bytes, guess(&bytes)).text, text, "{label}");
+        }
     }
 }

@@ -2,14 +2,14 @@
 
 use super::forms::Form;
 use super::layers::Layers;
-use super::toml_file::RawValue;
+use super::toml_file::{self, RawValue};
 use super::{Settings, SettingsError, environment, schema, text};
 use config::ValueKind;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::Path;
-use toml::de::{DeTable, DeValue};
+use toml_edit::{DocumentMut, Item};
 
 /// Values by their dotted keys. The JSON of a text, a number, a flag or a list is also its TOML.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -50,15 +50,37 @@ impl Changes {
         Layers::read(file, own.chain(environment::variables()))?.into_settings()
     }
 
-    /// The new text of a file. A missing file begins with `head`.
-    pub fn applied_to(&self, file: &Path, head: &str) -> Result<String, SettingsError> {
-        let old = if file.exists() { text::read(file, "the settings file")?.text } else { head.to_owned() };
-        self.0.iter().try_fold(old, |text, (key, value)| {
-            with_value(&text, key, value).ok_or_else(|| SettingsError::File {
-                path: file.display().to_string(),
-                reason: format!("`{key}` cannot be set to {value}. Put all texts of the file in quotes, and each key below its [table]"),
-            })
-        })
+    /// The new text of a file, or `None` if it has all these values already. A missing file begins with `head`.
+    pub fn applied_to(&self, file: &Path, head: &str) -> Result<Option<String>, SettingsError> {
+        if !file.exists() {
+            return Ok(Some(format!("{head}\n{}", self.edited("", file)?.unwrap_or_default())));
+        }
+        self.edited(&text::read(file, "the settings file")?.text, file)
+    }
+
+    fn edited(&self, text: &str, file: &Path) -> Result<Option<String>, SettingsError> {
+        let path = file.display().to_string();
+        let known = toml_file::parse(text, &path)?;
+        let changed = Vec::from_iter(self.0.iter().filter(|(key, value)| known.get(*key) != Some(&raw(value))));
+        let Some((first, _)) = changed.first() else { return Ok(None) };
+
+        let unchangeable = |key: &str| {
+            let reason = format!("`{key}` cannot be changed. Put all texts of the file in quotes");
+            SettingsError::File { path: path.clone(), reason }
+        };
+        let mut document: DocumentMut = text.parse().map_err(|_| unchangeable(first))?;
+        for (key, value) in changed {
+            set(&mut document, key, value).ok_or_else(|| unchangeable(key))?;
+        }
+        Ok(Some(document.to_string()))
+    }
+}
+
+fn raw(value: &Value) -> RawValue {
+    match value {
+        Value::String(text) => RawValue::Text(text.clone()),
+        Value::Array(parts) => RawValue::List(parts.iter().map(raw).collect()),
+        bare => RawValue::Bare(bare.to_string()),
     }
 }
 
@@ -71,42 +93,59 @@ fn json(value: &ValueKind) -> Value {
     }
 }
 
-/// `None` unless the old text and the new one are TOML.
-fn with_value(text: &str, key: &str, value: &Value) -> Option<String> {
-    let ((table, name), mut new) = (key.split_once('.')?, format!("{}\n", text.trim_end()));
-    match DeTable::parse(text).ok()?.get_ref().iter().find(|(known, _)| known.get_ref() == table) {
-        None => new += &format!("\n[{table}]\n{name} = {value}\n"),
-        Some((header, found)) => {
-            let DeValue::Table(keys) = found.get_ref() else { return None };
-            if let Some((_, old)) = keys.iter().find(|(known, _)| known.get_ref() == name) {
-                new.replace_range(old.span(), &value.to_string());
-            } else {
-                text.get(..header.span().start)?.trim_end_matches(' ').strip_suffix('[')?;
-                let last = keys.iter().map(|(_, value)| value.span().end).max().unwrap_or(header.span().end);
-                new.insert_str(last + new.get(last..)?.find('\n')? + 1, &format!("{name} = {value}\n"));
-            }
-        }
+/// `None` if the first part of the key does not name a table.
+fn set(document: &mut DocumentMut, key: &str, value: &Value) -> Option<()> {
+    let (table, name) = key.split_once('.')?;
+    let mut new: toml_edit::Value = value.to_string().parse().ok()?;
+    let table = document.entry(table).or_insert_with(toml_edit::table).as_table_like_mut()?;
+
+    let item = table.entry(name).or_insert(Item::None);
+    if let Some(old) = item.as_value() {
+        *new.decor_mut() = old.decor().clone(); // It holds the comment at the end of the line.
+    } else {
+        new.decor_mut().clear();
     }
-    let is_toml = DeTable::parse(&new).is_ok();
-    is_toml.then_some(new)
+    *item = new.into();
+    Some(())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
+    fn edited(text: &str, value: impl Into<Value>) -> Result<Option<String>, SettingsError> {
+        Changes([("a.b".to_owned(), value.into())].into()).edited(text, Path::new("x.toml"))
+    }
+
     #[test]
     fn a_change_keeps_the_rest_of_the_file() {
         for (old, new) in [
-            ("# é", Some("# é\n\n[a]\nb = 1\n")),
-            ("[a] # x", Some("[a] # x\nb = 1\n")),
-            ("[a]\nb = [\n 2,\n] # x\nc = 2\n", Some("[a]\nb = 1 # x\nc = 2\n")),
-            ("[a]\nc = 2 # x\n[d]\nb = 3\n", Some("[a]\nc = 2 # x\nb = 1\n[d]\nb = 3\n")),
-            ("a.b = 2", Some("a.b = 1\n")),
-            ("a.c = 2", None),
-            ("[a", None),
+            ("# é\n[d]\nb = 3\n", "# é\n[d]\nb = 3\n\n[a]\nb = 1\n"),
+            ("[a] # x", "[a] # x\nb = 1\n"),
+            ("[a]\nb = [\n 2,\n] # x\nc = 2\n", "[a]\nb = 1 # x\nc = 2\n"),
+            ("[a]\nc = 2 # x\n[d]\nb = 3\n", "[a]\nc = 2 # x\nb = 1\n[d]\nb = 3\n"),
+            ("a.b = 2\n", "a.b = 1\n"),
+            ("a.c = 2\n", "a.c = 2\na.b = 1\n"),
         ] {
-            assert_eq!(with_value(old, "a.b", &1.into()).as_deref(), new, "{old}");
+            assert_eq!(edited(old, 1).expect(old).as_deref(), Some(new), "{old}");
         }
+    }
+
+    #[test]
+    fn a_file_that_has_the_values_is_not_rewritten() {
+        for (old, value) in [
+            ("[a]\nb=1_000\n\n\n", Value::from(1_000)),
+            ("a = { b = 'x' }", "x".into()),
+            ("[a]\nb = info", "info".into()),
+            ("[a]\nb = [\n 'x',\n]", vec!["x"].into()),
+        ] {
+            assert_eq!(edited(old, value).expect(old), None, "{old}");
+        }
+    }
+
+    #[test]
+    fn a_file_that_cannot_be_edited_names_the_key() {
+        let error = edited("[a]\nc = info", 1).expect_err("it is not TOML").to_string();
+        assert!(error.contains("`a.b` cannot be changed"), "{error}");
     }
 }

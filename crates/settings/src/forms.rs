@@ -132,7 +132,7 @@ impl Form {
 }
 
 /// A text without the white space and the quotes that an environment file leaves around it.
-pub(super) fn unquote(text: &str) -> &str {
+pub fn unquote(text: &str) -> &str {
     let text = text.trim();
     let inner = ['"', '\''].iter().find_map(|quote| text.strip_prefix(*quote)?.strip_suffix(*quote));
     inner.map_or(text, str::trim)

@@ -34,6 +34,7 @@ pub use changes::Changes;
 pub use environment::ignore_variables_of;
 pub use error::SettingsError;
 pub use forms::is_address;
+pub use forms::unquote;
 pub use lockstep_outgoing::http::{Proxy, ProxySettings};
 pub use outgoing::read_secret;
 pub use secret::{SECRET_BYTES_MAX, SECRET_BYTES_MIN, Secret};
@@ -44,6 +45,7 @@ pub use tables::{
     OutgoingSettings, QueueSettings, ReplicationSettings, SessionSettings, Settings, SlowReplicaSettings, SyncSettings,
     WitnessSettings,
 };
+pub use text::read_text;
 
 use std::io::Write;
 use std::path::Path;

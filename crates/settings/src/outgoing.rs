@@ -16,8 +16,7 @@ fn unusable(path: &Path, reason: String) -> SettingsError {
 
 /// The text of a file with a password or a key, without its last line break. `purpose` names the file in errors.
 pub fn read_secret(path: &Path, purpose: &str) -> Result<Secret, SettingsError> {
-    let file = text::read(path, purpose)?;
-    file.broken.map_or_else(|| Ok(Secret(file.text.trim_end_matches('\n').to_owned())), Err)
+    Ok(Secret(text::read_text(path, purpose)?.trim_end_matches('\n').to_owned()))
 }
 
 impl MailSettings {

@@ -24,11 +24,8 @@ impl Secret {
     /// # Errors
     /// When the file cannot be read, or holds no secret of 16 to 1024 visible ASCII characters.
     pub fn read(path: &Path) -> Result<Self, SettingsError> {
-        let file = text::read(path, "`cluster.secret_file`")?;
-        if let Some(error) = file.broken {
-            return Err(error);
-        }
-        let lines = Vec::from_iter(file.text.trim().lines().map(str::to_owned));
+        let text = text::read_text(path, "`cluster.secret_file`")?;
+        let lines = Vec::from_iter(text.trim().lines().map(str::to_owned));
         let is_valid = |secret: &String| {
             (SECRET_BYTES_MIN..=SECRET_BYTES_MAX).contains(&secret.len())
                 && secret.bytes().all(|b| b.is_ascii_graphic())

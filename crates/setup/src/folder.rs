@@ -7,6 +7,7 @@ use lockstep_gateway::upkeep::contacts::Contacts;
 use lockstep_net::tls::Certified;
 use lockstep_settings::{Changes, Settings};
 use nix::unistd::geteuid;
+use std::fmt::Display;
 use std::fs::{self, DirBuilder, File, TryLockError};
 use std::io::{self, ErrorKind, Write};
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, fchown};
@@ -183,28 +184,45 @@ impl Folder {
         }
     }
 
+    /// Leaves the file alone if no value changes, because it may be read-only, or belong to a tool such as Ansible.
     pub fn change_settings(&self, changes: &Changes) -> Result<(), SetupError> {
-        self.write(SETTINGS_FILE, &changes.applied_to(&self.settings(), HEAD)?)
+        let file = self.settings();
+        let Some(text) = changes.applied_to(&file, HEAD)? else { return Ok(()) };
+        let unchangeable = |cause: &dyn Display| {
+            let values = Vec::from_iter(changes.0.iter().map(|(key, value)| format!("{key} = {value}"))).join(", ");
+            SetupError(format!(
+                "{} cannot be changed: {cause}. Give it these values yourself: {values}",
+                file.display()
+            ))
+        };
+
+        if file.is_symlink() {
+            return Err(unchangeable(&"it is a symbolic link"));
+        }
+        self.replace(&file, &text).map_err(|error| unchangeable(&error))
     }
 
-    /// Replaces a file durably, in one step. It follows no link, because root writes into the service's folder.
     pub(crate) fn write(&self, name: &str, text: &str) -> Result<(), SetupError> {
         let path = self.0.join(name);
         if fs::read(&path).is_ok_and(|old| old == text.as_bytes()) {
             return Ok(());
         }
-        let written = NamedTempFile::new_in(&self.0).and_then(|mut file| {
-            file.write_all(text.as_bytes())?;
-            if geteuid().is_root()
-                && let Ok(owner) = self.settings().metadata()
-            {
-                fchown(file.as_file(), Some(owner.uid()), Some(owner.gid()))?;
-            }
-            file.as_file().sync_all()?;
-            file.persist(path)?;
-            File::open(&self.0)?.sync_all()
-        });
-        written.map_err(|error| self.unusable(&error))
+        self.replace(&path, text).map_err(|error| self.unusable(&error))
+    }
+
+    /// Replaces a file durably, in one step. It follows no link, because root writes into the service's folder.
+    fn replace(&self, path: &Path, text: &str) -> io::Result<()> {
+        let mut file = NamedTempFile::new_in(&self.0)?;
+        file.write_all(text.as_bytes())?;
+        if geteuid().is_root()
+            && let Ok(owner) = self.settings().metadata()
+        {
+            fchown(file.as_file(), Some(owner.uid()), Some(owner.gid()))?;
+        }
+
+        file.as_file().sync_all()?;
+        file.persist(path)?;
+        File::open(&self.0)?.sync_all()
     }
 
     fn unusable(&self, error: &io::Error) -> SetupError {
@@ -213,5 +231,25 @@ impl Folder {
 }
 
 pub(crate) fn read(path: &Path) -> Result<String, SetupError> {
-    fs::read_to_string(path).map_err(|error| SetupError(format!("{} cannot be read: {error}", path.display())))
+    Ok(lockstep_settings::read_text(path, "the file")?)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_linked_settings_file_stays_a_link_and_a_needed_change_is_named() {
+        let dir = tempfile::tempdir().expect("a folder");
+        let (folder, managed) = (Folder(dir.path().to_owned()), dir.path().join("managed.toml"));
+        fs::write(&managed, "[gateway]\r\nlisten = '127.0.0.1:80'\r\n\r\n").expect("written");
+        std::os::unix::fs::symlink(&managed, folder.settings()).expect("linked");
+        let listen_at =
+            |address: &str| folder.change_settings(&Changes([("gateway.listen".into(), address.into())].into()));
+
+        listen_at("127.0.0.1:80").expect("nothing changes");
+        let SetupError(error) = listen_at("127.0.0.1:81").expect_err("refused");
+        assert!(error.ends_with(r#"gateway.listen = "127.0.0.1:81""#), "{error}");
+        assert!(folder.settings().is_symlink());
+    }
 }

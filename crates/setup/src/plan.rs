@@ -94,6 +94,15 @@ impl Plan {
     }
 
     fn existing(folder: Folder) -> Result<Self, SetupError> {
+        if !folder.0.join(SECRET).exists() && !folder.is_founded() {
+            let file = folder.settings();
+            return Err(SetupError(format!(
+                "{} exists, but the folder has no server, and a first start cannot complete a prepared file. \
+                 Move it away, start once, and then add its settings to the new file",
+                file.display()
+            )));
+        }
+
         let secret = Settings::load_any(&folder.settings())?.0.cluster.secret_file;
         if secret.canonicalize().ok() != folder.0.join(SECRET).canonicalize().ok() {
             let (file, secret) = (folder.settings(), secret.display());

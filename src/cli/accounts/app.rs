@@ -7,6 +7,7 @@ use crate::cli::common::operator::Operator;
 use crate::cli::common::requests::refusal;
 use crate::cli::common::terminal::{counted, field, moment, print};
 use crate::cli::common::{CommandError, block_on};
+use crate::settings::read_text;
 use clap::{Args, Subcommand};
 use lockstep_chat::{
     Action, AppChange, AppSecrets, ChangeApp, LimitApp, ReachChange, ReadAccess, ReadApps, ReadLeaving, SetReach,
@@ -105,12 +106,8 @@ struct Flags {
 
 impl Flags {
     fn draft(&self, settings: Settings) -> Result<Draft, CommandError> {
-        let text = |path: &PathBuf| {
-            std::fs::read_to_string(path)
-                .map_err(|error| CommandError::new(format!("cannot read {}: {error}", path.display())))
-        };
         let mut draft = match &self.manifest {
-            Some(path) => Draft::of_manifest(&text(path)?)?,
+            Some(path) => Draft::of_manifest(&read_text(path, "--manifest")?)?,
             None => Draft { settings, ..Draft::default() },
         };
         let settings = &mut draft.settings;

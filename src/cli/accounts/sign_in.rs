@@ -4,10 +4,10 @@ mod effects;
 mod public_issuers;
 
 use super::target::{Output, Target};
-use crate::cli::common::CommandError;
 use crate::cli::common::confirmation::announce;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::safe;
+use crate::cli::common::{CommandError, input};
 use clap::{Args, Subcommand};
 use lockstep_api::v1::sign_in::sign_in_rules::RulesJson;
 use lockstep_chat::{
@@ -21,10 +21,9 @@ use lockstep_gateway::upkeep::directory::{Directory, SignOnOptions};
 use lockstep_outgoing::openid::issuer_url;
 use lockstep_parse::names;
 use serde_json::json;
-use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
-const SECRET_BYTES_MAX: u64 = 4_096;
+const SECRET_BYTES_MAX: usize = 4_096;
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
@@ -108,11 +107,13 @@ fn domain(text: &str) -> Result<String, &'static str> {
 }
 
 fn secret(flag: &str, path: &Path) -> Result<String, CommandError> {
-    let failure = |reason: &str| CommandError::new(format!("{flag}{}: {reason}", path.display()));
-    let text = std::fs::File::open(path).and_then(|file| std::io::read_to_string(file.take(SECRET_BYTES_MAX)));
-    let text = text.map_err(|error| failure(&error.to_string()))?;
-    let secret = text.trim_start_matches('\u{feff}').trim();
-    let is_secret = secret.lines().count() == 1 && (text.len() as u64) < SECRET_BYTES_MAX && !secret.starts_with("{\"");
+    let name = format!("{flag}{}", path.display());
+    let failure = |reason: &str| CommandError::new(format!("{name}: {reason}"));
+    let file = std::fs::File::open(path).map_err(|error| failure(&error.to_string()))?;
+    let text = input::read(file, &name, SECRET_BYTES_MAX)?;
+
+    let secret = text.trim();
+    let is_secret = secret.lines().count() == 1 && !secret.starts_with("{\"");
     is_secret.then(|| secret.to_owned()).ok_or_else(|| failure("must hold only the secret, as one line below 4 KiB"))
 }
 

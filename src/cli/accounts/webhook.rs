@@ -7,7 +7,7 @@ use super::private_channels;
 use super::target::Target;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::print;
-use crate::cli::common::{CommandError, block_on};
+use crate::cli::common::{CommandError, block_on, input};
 use clap::{Args, Subcommand};
 use data_encoding::HEXLOWER;
 use lockstep_chat::{
@@ -18,7 +18,6 @@ use lockstep_console::output::complain;
 use lockstep_gateway::auth::secrets::{self, TOKEN_PREFIX};
 use lockstep_gateway::service::operator as as_operator;
 use serde_json::json;
-use std::io::{BufRead as _, Read as _};
 use std::process::ExitCode;
 
 #[derive(Debug, Args)]
@@ -70,7 +69,7 @@ fn change_secret(target: &Target, change: &SecretChange) -> Result<ExitCode, Com
         .map(TokenId)
         .map_err(|reason| CommandError::new(format!("{}: {reason}", change.id)))?;
     let drawn = if change.stdin || change.remove { None } else { Some(HEXLOWER.encode(&secrets::random::<32>()?)) };
-    let text = if change.stdin { Some(read_secret()?) } else { drawn.clone() };
+    let text = if change.stdin { Some(input::line(4 << 10)?) } else { drawn.clone() };
     let secret = text.map(|text| WebhookSecret::new(text.trim())).transpose()?.map(Concealed);
     target.write(SetWebhookSecret { user: target.user(&change.user)?.into(), id, secret })?;
 
@@ -78,14 +77,6 @@ fn change_secret(target: &Target, change: &SecretChange) -> Result<ExitCode, Com
     let done = if change.remove { "The secret is removed." } else { "The secret is set." };
     print(target.json, &answer, [drawn.unwrap_or_else(|| done.to_owned())]);
     Ok(ExitCode::SUCCESS)
-}
-
-fn read_secret() -> Result<String, CommandError> {
-    const LINE_BYTES_MAX: u64 = 4 << 10;
-    let mut line = String::new();
-    let read = std::io::stdin().lock().take(LINE_BYTES_MAX).read_line(&mut line);
-    read.map_err(|error| CommandError::new(format!("cannot read the secret from standard input: {error}")))?;
-    Ok(line)
 }
 
 fn create(target: &Target, channel: &str, user: &str) -> Result<ExitCode, CommandError> {

@@ -1,7 +1,7 @@
 //! The arguments that all client commands share: the gateways, the user, and how long to retry.
 
-use crate::cli::common::CommandError;
 use crate::cli::common::terminal::{self, safe};
+use crate::cli::common::{CommandError, input};
 use clap::Args;
 use lockstep_client::call::Call;
 use lockstep_client::{Client, Error, Gateway, OneMessage};
@@ -52,19 +52,21 @@ impl Target {
     /// A client for writes. It waits for a gateway that is still starting.
     pub fn writer(&self) -> Result<Client, CommandError> {
         let patience_s = self.patience.unwrap_or(TIMEOUT_S);
-        let client = Client::of(Gateway::named_or_default(self.gateway.as_deref())?);
+        let client = Client::of(Gateway::named_or_default(
+            self.gateway.clone().or_else(|| input::variable("LOCKSTEP_GATEWAY")).as_deref(),
+        )?);
         let client = client.patient_for(Duration::from_secs(patience_s)).telling(move |error| {
             complain(format_args!("lockstep: {}; retrying for {patience_s} s", explain(error)));
         });
         let client = if self.patience.is_some() { client.ending_on_time() } else { client };
-        let user = self.user.clone().or_else(|| std::env::var("LOCKSTEP_USER").ok());
+        let user = self.user.clone().or_else(|| input::variable("LOCKSTEP_USER"));
         let client = match user.filter(|user| !user.is_empty()) {
             Some(user) => client.as_user(&user)?,
             None => client,
         };
         // The token is not an argument, because other users of the machine can read arguments.
-        match std::env::var("LOCKSTEP_TOKEN").ok().filter(|token| !token.trim().is_empty()) {
-            Some(token) => Ok(client.with_token(token.trim())?),
+        match input::variable("LOCKSTEP_TOKEN") {
+            Some(token) => Ok(client.with_token(&token)?),
             None => Ok(client),
         }
     }

@@ -1,7 +1,7 @@
 //! `lockstep post`: posts a message.
 
 use super::api::Target;
-use crate::cli::common::{CommandError, terminal};
+use crate::cli::common::{CommandError, input, terminal};
 use crate::cli::{Command, CommandLine};
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Args, CommandFactory, Parser};
@@ -133,18 +133,12 @@ fn content_of(path: &Path, bytes_max: u64) -> Result<Vec<u8>, CommandError> {
     Err(CommandError::new(format!("{} {problem}", path.display())))
 }
 
+/// Far more than the longest message takes in any encoding.
+const INPUT_BYTES_MAX: usize = 1 << 20;
+
 /// The text of an argument, or of the standard input.
 pub fn text_of(typed: String) -> Result<String, CommandError> {
-    Ok(clean(if typed == "-" { read_input()? } else { typed }))
-}
-
-fn read_input() -> Result<String, CommandError> {
-    let mut text = String::new();
-    let read = std::io::stdin().lock().read_to_string(&mut text);
-    read.map_err(|e| CommandError::new(format!("the standard input cannot be read as text: {e}")))?;
-    // Some programs begin their output with a byte order mark.
-    let text = text.strip_prefix('\u{feff}').unwrap_or(&text);
-    Ok(text.strip_suffix('\n').unwrap_or(text).to_owned())
+    Ok(clean(if typed == "-" { input::standard(INPUT_BYTES_MAX)? } else { typed }))
 }
 
 /// Converts Windows line ends to `\n`.

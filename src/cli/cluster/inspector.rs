@@ -4,9 +4,9 @@
 //! cluster's secret. Both ways give the JSON of the client API.
 
 use crate::cli::chat::api::Target;
-use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::{self, Wanted};
+use crate::cli::common::{CommandError, input};
 use clap::Args;
 use futures_util::future::OptionFuture;
 use lockstep_actors::gateway::GatewayHandle;
@@ -59,7 +59,7 @@ async fn risks_of(operator: &Operator, stored: &Stored) -> Value {
 impl Inspector {
     pub fn new(Connection { config, target }: &Connection) -> Result<Self, CommandError> {
         let patience = Duration::from_secs(target.patience.unwrap_or(TIMEOUT_S));
-        let gateways = std::env::var("LOCKSTEP_GATEWAY").ok().filter(|gateways| !gateways.is_empty());
+        let gateways = input::variable("LOCKSTEP_GATEWAY");
         let config = match config {
             Some(file) => Some(settings_file::find(file.as_deref(), Wanted::Cluster)?),
             None if target.names_gateway() => None,

@@ -2,6 +2,7 @@
 
 pub mod confirmation;
 mod error;
+pub mod input;
 pub mod interruption;
 pub mod operator;
 pub mod peer_key;

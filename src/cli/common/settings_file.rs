@@ -64,7 +64,7 @@ pub fn is_variable_set() -> bool {
 }
 
 fn variable() -> Option<PathBuf> {
-    std::env::var_os(VARIABLE).filter(|path| !path.is_empty()).map(PathBuf::from)
+    super::input::variable(VARIABLE).map(PathBuf::from)
 }
 
 pub fn find(flag: Option<&Path>, wanted: Wanted) -> Result<PathBuf, CommandError> {

@@ -2,7 +2,7 @@
 
 use super::backup::{Put, manifests_in, read_shown};
 use crate::backup::Summary;
-use crate::cli::common::{CommandError, block_on, secret};
+use crate::cli::common::{CommandError, block_on, input, secret};
 use clap::Args;
 use futures_util::{StreamExt, stream};
 use lockstep_chat::restoring::AccessRecord;
@@ -72,11 +72,10 @@ impl Access {
 
     pub async fn bucket(&self, typed: &str, policy: &Policy) -> Result<BucketSettings, CommandError> {
         let address = BucketAddress::parse(typed).map_err(CommandError::usage)?;
-        let variable = |name| std::env::var(name).ok().filter(|value| !value.is_empty());
-        let key_id = self.access_key.clone().or_else(|| variable("AWS_ACCESS_KEY_ID"));
+        let key_id = self.access_key.clone().or_else(|| input::variable("AWS_ACCESS_KEY_ID"));
         let key_id = key_id.ok_or_else(|| CommandError::usage("a bucket needs credentials. Add --access-key ID"))?;
         let secret = if self.secret_file.is_none()
-            && let Some(secret) = variable("AWS_SECRET_ACCESS_KEY")
+            && let Some(secret) = input::variable("AWS_SECRET_ACCESS_KEY")
         {
             secret
         } else {

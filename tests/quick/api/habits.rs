@@ -101,7 +101,7 @@ async fn a_body_without_a_text_says_what_to_send() {
 #[actix_rt::test]
 async fn a_body_is_read_in_the_encoding_that_it_has() {
     let json = "{\"text\": \"Gr\u{fc}\u{df}e\"}";
-    let utf_16: Vec<u8> = json.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    let utf_16: Vec<u8> = ["\u{feff}", json].concat().encode_utf16().flat_map(u16::to_le_bytes).collect();
     let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
     encoder.write_all(json.as_bytes()).expect("a Vec takes all");
     let gzip = encoder.finish().expect("a Vec takes all");

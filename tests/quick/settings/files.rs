@@ -34,8 +34,6 @@ fn a_file_is_read_as_editors_save_it() {
         ("UTF-8 with a mark", marked.as_bytes().to_vec()),
         ("UTF-16 with a mark", utf16(&marked, u16::to_le_bytes)),
         ("UTF-16, high byte first", utf16(&marked, u16::to_be_bytes)),
-        ("UTF-16 without a mark", utf16(TEXT, u16::to_le_bytes)),
-        ("UTF-16 without a mark, high byte first", utf16(TEXT, u16::to_be_bytes)),
         ("Windows-1252 in a comment", latin(TEXT)),
         ("Windows line ends", TEXT.replace('\n', "\r\n").into_bytes()),
         ("old Mac line ends", TEXT.replace('\n', "\r").into_bytes()),
@@ -49,11 +47,20 @@ fn a_file_is_read_as_editors_save_it() {
 #[test]
 fn a_value_in_an_older_encoding_names_its_line() {
     let error = load(&latin(&TEXT.replace("\"d\"", "\"Büro\"").replace("# Büro", "#"))).expect_err("Windows-1252");
-    let expected =
-        "line 4 is not in UTF-8. It seems to be in an older encoding, such as Windows-1252. Save the file as UTF-8.";
+    let expected = "the file has bytes that are not UTF-8 in line 4, and may be in an older encoding such as Windows-1252. \
+                    Save it as UTF-8.";
     assert_eq!(error, expected);
-    let error = load(b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR").expect_err("a picture");
-    assert_eq!(error, "this is not a text file. Save it as plain text in UTF-8.");
+}
+
+#[test]
+fn a_picture_and_utf_16_without_a_mark_are_refused_for_their_zero_bytes() {
+    for bytes in
+        [b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR".to_vec(), utf16(TEXT, u16::to_le_bytes), utf16(TEXT, u16::to_be_bytes)]
+    {
+        let expected =
+            "the file has zero bytes, so it is either not text, or UTF-16 without a byte order mark. Save it as UTF-8.";
+        assert_eq!(load(&bytes).expect_err("refused"), expected);
+    }
 }
 
 #[test]

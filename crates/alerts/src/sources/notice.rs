@@ -6,6 +6,7 @@ use crate::proposals::{text_of, tidy};
 use lockstep_chat::{AlertCard, AlertSignal, Invalid, Roster, Severity};
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::headers;
+use lockstep_parse::encodings::{UTF_8, decode};
 use lockstep_parse::{json_guard, surrogates};
 use serde_json::Value;
 
@@ -48,10 +49,10 @@ impl Notice {
 
 /// No error quotes the body, which may hold a secret.
 pub fn parse(body: &[u8]) -> Result<Value, ApiError> {
-    let body = surrogates::mended(&String::from_utf8_lossy(body));
+    let body = surrogates::mended(&decode(body, UTF_8).text);
     json_guard::check(&body).map_err(|reason| Invalid::new("body", reason))?;
 
-    let parsed = serde_json::from_str(body.trim_start_matches('\u{feff}'));
+    let parsed = serde_json::from_str(&body);
     parsed.map_err(|error| ApiError::Malformed(format!("the body must be one JSON object: {error}")))
 }
 

@@ -24,6 +24,7 @@ use lockstep_gateway::json::instant;
 use lockstep_gateway::limits::memory::Claim;
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::upkeep::directory::Directory;
+use lockstep_parse::encodings::{UTF_8, decode};
 use lockstep_parse::json_guard;
 use lockstep_protocol::ids::Timestamp;
 use query::Query;
@@ -264,7 +265,9 @@ async fn authenticate(service: &ClientService, request: &HttpRequest) -> Result<
 
 /// `claim` then holds the memory of the tree.
 fn parse(bytes: &[u8], claim: &mut Claim) -> Result<Value, Error> {
-    let text = str::from_utf8(bytes).unwrap_or("?").trim_start_matches('\u{feff}').trim();
+    let undecodable = |error| Error::bad("invalidSyntax", format!("the body {error}. Send UTF-8"));
+    let text = decode(bytes, UTF_8).strict().map_err(undecodable)?;
+    let text = text.trim();
     json_guard::check(text).map_err(|rule| Error::bad("invalidSyntax", rule))?;
     claim.try_set(json_guard::tree_bytes(text))?;
 

@@ -445,8 +445,9 @@ impl From<Invalid> for ApiError {
 }
 
 impl From<Undecodable> for ApiError {
-    fn from(Undecodable(reason): Undecodable) -> Self {
-        Self::Malformed(reason)
+    fn from(error: Undecodable) -> Self {
+        let next = "Send UTF-8, or name the encoding, such as Content-Type: text/plain; charset=windows-1252";
+        Self::Malformed(format!("the body {error}. {next}"))
     }
 }
 

@@ -9,7 +9,7 @@ use crate::error::ApiError;
 use bytes::Bytes;
 use futures_util::stream::once;
 use lockstep_chat::{Invalid, Text};
-use lockstep_parse::encodings::characters;
+use lockstep_parse::encodings::{declared, decode};
 use lockstep_parse::json_guard;
 use lockstep_parse::media_type::MediaType;
 use lockstep_parse::post_options::{EXTRAS, PostOptions};
@@ -49,7 +49,7 @@ pub async fn parse(body: Bytes, kind: MediaType<'_>) -> Result<Posted, ApiError>
     if kind.is("multipart/form-data") && !is_object(&body) {
         return Box::pin(parts(body, kind)).await; // Boxed: this future is large and rarely needed.
     }
-    let text = characters(&body, kind.charset())?;
+    let text = decode(&body, declared(kind.charset())).strict()?;
     if is_object(text.as_bytes()) || kind.is_json() {
         return object(&text);
     }
@@ -143,7 +143,7 @@ async fn parts(body: Bytes, kind: MediaType<'_>) -> Result<Posted, ApiError> {
         let name = part.name().unwrap_or_default().to_owned();
         let charset = part.content_type().and_then(|kind| kind.get_param("charset")).map(|name| name.to_string());
         let value = part.bytes().await.map_err(|error| not_parts(&error))?;
-        fields.add(name, || Ok(characters(&value, charset.as_deref())?.into_owned()))?;
+        fields.add(name, || Ok(decode(&value, declared(charset.as_deref())).strict()?.into_owned()))?;
     }
     fields.posted()
 }

@@ -6,7 +6,7 @@ use crate::report::Report;
 use crate::unreadable::Unreadable;
 use encoding_rs_io::DecodeReaderBytesBuilder;
 use flate2::read::MultiGzDecoder;
-use lockstep_parse::encodings::utf_16;
+use lockstep_parse::encodings::{UTF_8, Undecodable, decode};
 use lockstep_text::without_accents;
 use std::fs::File;
 use std::io::{BufRead, BufReader, Read};
@@ -130,9 +130,13 @@ fn split(file: &mut dyn Read, report: &mut Report, take: Lines<'_>) -> Result<()
     }
 
     let whole = head.as_slice().chain(file);
-    let mut decoded = DecodeReaderBytesBuilder::new().encoding(utf_16(&head)).utf8_passthru(true).build(whole);
+    // An export is too large for the memory, so UTF-16 becomes UTF-8 while it is read.
+    let mut decoded = DecodeReaderBytesBuilder::new().utf8_passthru(true).build(whole);
     let mut start = Vec::new();
     (&mut decoded).take(BUFFER_BYTES as u64).read_to_end(&mut start).map_err(|error| Unreadable::Cut(0, error))?;
+    if let Some(error @ Undecodable::ZeroBytes) = decode(&start[..start.len().min(2)], UTF_8).error() {
+        return Err(Unreadable::Encoding(error));
+    }
     let end = line_end(&start);
 
     let mut reader = BufReader::with_capacity(BUFFER_BYTES, start.as_slice().chain(decoded));
@@ -151,7 +155,7 @@ fn split(file: &mut dyn Read, report: &mut Report, take: Lines<'_>) -> Result<()
             skip(&line, TOO_LONG, &format!("line {number}"), report)?;
             continue;
         }
-        match std::str::from_utf8(&line).map(|text| text.trim_start_matches('\u{feff}').trim()) {
+        match decode(&line, UTF_8).strict().as_deref().map(str::trim) {
             Ok("") => {}
             Ok(text) => take(number, text, report)?,
             Err(_) => skip(&line, DAMAGED, &format!("line {number}: it is not UTF-8; save the file as UTF-8"), report)?,

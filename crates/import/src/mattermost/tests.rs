@@ -323,7 +323,7 @@ fn each_form_of_the_file_gives_the_same_or_names_its_cause() {
     gzip.write_all(export.as_bytes()).expect("written");
     let gzip = gzip.finish().expect("written");
     let little = Vec::from_iter(windows.encode_utf16().flat_map(u16::to_le_bytes));
-    let big = Vec::from_iter(export.encode_utf16().flat_map(u16::to_be_bytes));
+    let big = Vec::from_iter(windows.encode_utf16().flat_map(u16::to_be_bytes));
 
     for form in [windows.as_bytes(), export.trim_end().as_bytes(), &gzip[..], &little[..], &big[..]] {
         let run = read(form);
@@ -333,6 +333,7 @@ fn each_form_of_the_file_gives_the_same_or_names_its_cause() {
 
     let refusal = |content: &[u8]| read_after(&Run::default(), None, content).err().expect("refused");
     assert!(refusal(&gzip[..gzip.len() - 20]).contains("cut short"));
+    assert!(refusal(&little[2..]).contains("UTF-16 without a byte order mark"));
     assert!(refusal(b"BZh91AY").contains("bzip2"));
     assert!(refusal(b"<html>").contains("line 1"));
     assert!(refusal(line("version", json!(2)).as_bytes()).contains("version 1"));

@@ -4,6 +4,7 @@ use super::{Outcome, Refused, Session, Tool, id};
 use data_encoding::BASE64;
 use lockstep_chat::{FileId, Invalid, PART_BYTES_MAX, Refusal};
 use lockstep_gateway::error::{ApiError, ServiceError};
+use lockstep_parse::encodings::{Encoding, decode, guess};
 use lockstep_parse::file_type::IMAGES;
 use lockstep_parse::names;
 use serde::Deserialize;
@@ -12,6 +13,8 @@ use std::ops::Range;
 use utoipa::ToSchema;
 
 const PAGE_BYTES: u32 = 40_000;
+/// The longest byte order mark.
+const MARK_BYTES: u32 = 3;
 /// Common models refuse a larger picture in Base64.
 const PICTURE_BYTES_MAX: u32 = 3 << 20;
 
@@ -42,15 +45,16 @@ async fn content(session: &Session<'_>, id: FileId, Range { start, end }: Range<
     Ok(bytes)
 }
 
-/// The text of a page, and how many bytes it covers. `None` for bytes that are no text.
-fn text_of(bytes: &[u8], is_last: bool) -> Option<(String, usize)> {
-    // A page can end inside a character.
-    let broken = if is_last { 0 } else { bytes.utf8_chunks().last().map_or(0, |chunk| chunk.invalid().len()) };
-    let whole = &bytes[..bytes.len() - broken];
-    let text = String::from_utf8_lossy(whole);
-    // A few invalid bytes are the accents of an older encoding.
-    let is_text = !text.contains('\0') && text.matches(char::REPLACEMENT_CHARACTER).count() * 10 <= whole.len();
-    is_text.then(|| (text.into_owned(), whole.len()))
+/// The text of a page, and how many bytes it covers. `None` for bytes that are no text. `head` begins the file.
+fn text_of(head: &[u8], bytes: &[u8], is_last: bool) -> Option<(String, usize)> {
+    let encoding = Encoding::for_bom(head).map_or_else(|| guess(bytes), |(marked, _)| marked);
+    let text_until = |end: usize| decode(&bytes[..end], encoding).text;
+
+    // A page can end inside a character, which has at most four bytes.
+    let is_whole = |end: &usize| is_last || !text_until(*end).ends_with(char::REPLACEMENT_CHARACTER);
+    let end = (0..=bytes.len()).rev().take(4).find(is_whole).unwrap_or(bytes.len());
+    let text = text_until(end);
+    (!text.contains('\0')).then(|| (text.into_owned(), end))
 }
 
 impl Tool for ReadFile {
@@ -77,8 +81,9 @@ impl Tool for ReadFile {
         let start = start.ok_or_else(|| Invalid::new("cursor", "must be the `next_cursor` of the previous page"))?;
         let end = start.saturating_add(PAGE_BYTES).min(info.bytes);
         let bytes = content(session, id, start..end).await?;
+        let head = content(session, id, 0..MARK_BYTES.min(info.bytes)).await?;
         let is_pdf = info.kind.as_str() == "application/pdf";
-        let page = if is_pdf { None } else { text_of(&bytes, end == info.bytes) };
+        let page = if is_pdf { None } else { text_of(&head, &bytes, end == info.bytes) };
         match page {
             Some((text, _)) if end == info.bytes => result["text"] = text.into(),
             Some((text, length)) => {
@@ -88,5 +93,23 @@ impl Tool for ReadFile {
             None => result["unreadable"] = json!("This is no text and no small picture. Give the person the link."),
         }
         Ok(Outcome { words, ..Outcome::of(&result) })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_pages_of_a_file_in_utf_16_end_between_characters() {
+        let file = Vec::from_iter("\u{feff}ab👋c".encode_utf16().flat_map(u16::to_le_bytes));
+        assert_eq!(text_of(&file[..3], &file[..9], false), Some(("ab".to_owned(), 6)));
+        assert_eq!(text_of(&file[..3], &file[6..], true), Some(("👋c".to_owned(), 6)));
+    }
+
+    #[test]
+    fn an_older_encoding_is_text_and_zero_bytes_are_not() {
+        assert_eq!(text_of(b"Vie", b"Viele Gr\xfc\xdfe", true), Some(("Viele Grüße".to_owned(), 11)));
+        assert_eq!(text_of(b"PK\x03", b"PK\x03\x04\0\0", true), None);
     }
 }

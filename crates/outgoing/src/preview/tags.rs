@@ -1,7 +1,7 @@
 //! Reads the title, the description and the addresses of pictures out of HTML. Open Graph's tags come first.
 
-use encoding_rs::{Encoding, UTF_8, WINDOWS_1252};
 use html5gum::{DefaultEmitter, StartTag, Token, Tokenizer};
+use lockstep_parse::encodings::{Encoding, UTF_8, decode, guess};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -137,27 +137,22 @@ impl Found {
     }
 }
 
-/// The header decides, then the page's tag or XML declaration. Otherwise bytes that are no UTF-8 are Western, as in browsers.
+/// The header decides, then the page's tag or XML declaration. Otherwise it is guessed, as in browsers.
 fn encoding_of(bytes: &[u8], media_type: &str) -> &'static Encoding {
     let named = |label: &str| Encoding::for_label(label.as_bytes());
     let declared = || {
-        let page = String::from_utf8_lossy(bytes);
+        let page = decode(bytes, UTF_8).text;
         let found = Found::of(&page);
         let label = found.0.get(CHARSET).map(String::as_str).or_else(|| charset_of_xml(&page))?;
         Some(named(label)?.output_encoding())
     };
-    // The limit may have cut the last character.
-    let is_utf_8 = || !std::str::from_utf8(bytes).is_err_and(|error| error.error_len().is_some());
-    charset_in(media_type)
-        .and_then(named)
-        .or_else(declared)
-        .unwrap_or_else(|| if is_utf_8() { UTF_8 } else { WINDOWS_1252 })
+    charset_in(media_type).and_then(named).or_else(declared).unwrap_or_else(|| guess(bytes))
 }
 
 impl Tags {
     /// `media_type` is in lower case.
     pub(super) fn of(bytes: &[u8], media_type: &str) -> Self {
-        let mut found = Found::of(&encoding_of(bytes, media_type).decode(bytes).0);
+        let mut found = Found::of(&decode(bytes, encoding_of(bytes, media_type)).text);
         let mut pictures = Vec::from_iter(PICTURES.into_iter().filter_map(|name| found.0.remove(name)));
         pictures.dedup();
         let has_own_preview = TITLES.into_iter().any(|name| name != TITLE && found.0.contains_key(name));

@@ -8,7 +8,7 @@ use futures_util::stream::once;
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::http::{body, metered};
 use lockstep_gateway::state::ClientApi;
-use lockstep_parse::encodings::characters;
+use lockstep_parse::encodings::{declared, decode};
 use lockstep_parse::json_guard;
 use lockstep_parse::media_type::MediaType;
 use lockstep_parse::slack::parameters::{FIELDS_MAX, Parameters};
@@ -48,7 +48,7 @@ async fn of_body(body: Bytes, kind: MediaType<'_>) -> Result<Parameters, SlackEr
     if kind.is("multipart/form-data") && !body.is_empty() {
         return of_parts(body, kind).await;
     }
-    let text = characters(&body, kind.charset()).map_err(ApiError::from)?;
+    let text = decode(&body, declared(kind.charset())).strict().map_err(ApiError::from)?;
     let text = text.trim();
     if text.starts_with('{') {
         return Ok(Parameters::of_json(text)?);

@@ -90,7 +90,9 @@ impl LdapArguments {
         let url = url
             .ok_or_else(|| CommandError::usage("write the address as ldaps://HOST, or as ldap://HOST for StartTLS"))?;
         let read = |path: &PathBuf| {
-            let pem = std::fs::read_to_string(path).ok().filter(|text| text.contains("-----BEGIN CERTIFICATE-----"));
+            let pem = crate::settings::read_text(path, "--authority")
+                .ok()
+                .filter(|text| text.contains("-----BEGIN CERTIFICATE-----"));
             pem.ok_or_else(|| {
                 CommandError::usage(format!("--authority {}: must be a readable file in PEM", path.display()))
             })

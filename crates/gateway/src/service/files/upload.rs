@@ -55,8 +55,8 @@ struct Transfer {
 /// `None` for a binary file.
 fn searchable_text(bytes: &[u8]) -> Option<FileText> {
     // UTF-16 takes two bytes for each byte of an ASCII text.
-    let decoded = encodings::lossy(&bytes[..bytes.len().min(2 * FILE_TEXT_BYTES_MAX)]);
-    FileText::beginning_of(&without_colours(&decoded))
+    let beginning = &bytes[..bytes.len().min(2 * FILE_TEXT_BYTES_MAX)];
+    FileText::beginning_of(&without_colours(&encodings::decode(beginning, encodings::guess(beginning)).text))
 }
 
 /// The colour codes of a log would stick to the next word. A terminal's parser would also drop all text after a cut code.
