@@ -1,4 +1,4 @@
-// Writes the schemas of the OpenAPI document as JSDoc types. `deno task types` runs it.
+// Writes the schemas and the routes of the OpenAPI document as JSDoc types. `deno task types` runs it.
 
 import { readFileSync, writeFileSync } from "node:fs";
 
@@ -26,10 +26,35 @@ function typeOf(schema) {
   return [schema.type ?? "unknown"].flat().map(named).join(" | ");
 }
 
+/** The type of a successful response. One that is not JSON is `unknown`. */
+function responseOf({ responses }) {
+  const successes = Object.entries(responses).filter(([status]) => status.startsWith("2"));
+  const all = successes.map(([, { content }]) => typeOf(content?.["application/json"]?.schema ?? {}));
+  return [...new Set(all)].join(" | ") || "unknown";
+}
+
+/** A tree with a level for each segment of a path. `*` stands for a parameter, and a method leads to its response. */
+function routesOf(paths) {
+  const root = {};
+  for (const [path, operations] of Object.entries(paths)) {
+    const segments = path.replace(/\{\w+\}/g, "*").split("/").slice(1);
+    const node = segments.reduce((parent, segment) => parent[segment] ??= {}, root);
+    for (const [method, operation] of Object.entries(operations)) node[method.toUpperCase()] = responseOf(operation);
+  }
+  return root;
+}
+
+function treeOf(node, indent = " * ") {
+  if (typeof node === "string") return node;
+  const field = ([name, child]) => `${indent}  "${name}": ${treeOf(child, `${indent}  `)},\n`;
+  return `{\n${Object.entries(node).map(field).join("")}${indent}}`;
+}
+
 export function types() {
-  const { schemas } = JSON.parse(readFileSync(DOCUMENT, "utf8")).components;
-  const typedef = ([name, schema]) => `/**\n * @typedef {${typeOf(schema)}} ${name}\n */\n`;
-  return [HEAD, ...Object.entries(schemas).map(typedef)].join("\n");
+  const { components, paths } = JSON.parse(readFileSync(DOCUMENT, "utf8"));
+  const typedef = (name, type) => `/**\n * @typedef {${type}} ${name}\n */\n`;
+  const schemas = Object.entries(components.schemas).map(([name, schema]) => typedef(name, typeOf(schema)));
+  return [HEAD, ...schemas, typedef("Routes", treeOf(routesOf(paths)))].join("\n");
 }
 
 if (import.meta.main) writeFileSync(TYPES, types());

@@ -2,14 +2,22 @@
 
 import { language, t } from "../lib/language.js";
 import { signal as state } from "../lib/signal.js";
+/** @import { KnownPath, ResponseOf } from "./routes.js" */
+/** @import { Problem } from "./types.js" */
 
 /**
  * @template [T=any]
  * @typedef {{ status: number, body: T, copies?: number, retryAfter?: number }} Answer
  */
 /**
- * `patienceMs` replaces `ANSWER_MS` for a slow request, which then goes over HTTP.
- * @typedef {{ key?: string, body?: unknown, signal?: AbortSignal, patienceMs?: number }} Options
+ * `timeoutMs` replaces `ANSWER_MS` for a slow request, which then goes over HTTP.
+ * @typedef {{ key?: string, body?: unknown, signal?: AbortSignal, timeoutMs?: number }} Options
+ */
+/**
+ * Sends one request. The status tells whether the body is the route's response or a problem.
+ * @typedef {<Method extends string, Path extends string>(
+ *   method: Method, path: KnownPath<Method, Path>, options?: Options
+ * ) => Promise<Answer<ResponseOf<Method, Path> & Partial<Problem>>>} Ask
  */
 /** @typedef {(method: string, path: string, options: Options) => Promise<Answer> | undefined} Carrier */
 
@@ -87,7 +95,7 @@ export function newKey() {
   return (Date.now().toString(16).padStart(12, "0") + random).replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
 }
 
-/** @param {string} key */
+/** @param {string} key @returns {`/v1/channels/${string}`} */
 export const channelApi = (key) => `/v1/channels/${encodeURIComponent(key)}`;
 
 /** For posts. Without `#`, a public channel's key may also fit the title of a private one. @param {string} key */
@@ -95,8 +103,10 @@ export const exactChannelApi = (key) => channelApi(`#${key}`);
 
 /**
  * A path with a query. Values that are undefined, null or empty are left out.
- * @param {string} path
+ * @template {string} Path
+ * @param {Path} path
  * @param {Record<string, string | number | boolean | null | undefined>} query
+ * @returns {Path | `${Path}?${string}`}
  */
 export function withQuery(path, query) {
   const given = Object.entries(query).filter(([, value]) => (value ?? "") !== "");
@@ -135,12 +145,12 @@ export const userHeaders =
  * @param {string} method @param {string} path @param {Options} options
  * @returns {Promise<Answer>}
  */
-export async function askOverHttp(method, path, { key, body, signal, patienceMs = ANSWER_MS } = {}) {
+export async function askAnyPathOverHttp(method, path, { key, body, signal, timeoutMs = ANSWER_MS } = {}) {
   const headers = userHeaders();
   if (key) headers["Idempotency-Key"] = key;
   const isJson = body !== undefined && !(body instanceof Blob);
   if (isJson) headers["Content-Type"] = "application/json";
-  const late = AbortSignal.timeout(patienceMs);
+  const late = AbortSignal.timeout(timeoutMs);
   const answer = await fetchHere(path, {
     method,
     headers,
@@ -156,6 +166,9 @@ export async function askOverHttp(method, path, { key, body, signal, patienceMs 
   };
 }
 
+/** `askAnyPathOverHttp` for a path that the type check knows. @type {Ask} */
+export const askOverHttp = askAnyPathOverHttp;
+
 let repeat = new AbortController();
 
 /** Ends a request that is safe to repeat: after `ANSWER_MS`, or at `repeatRequests`. */
@@ -170,12 +183,14 @@ export function repeatRequests() {
 
 /** @param {string} method @param {string} path @param {Options} options @returns {Promise<Answer>} */
 function dispatch(method, path, options) {
-  const carried = !options.patienceMs && link.carrier?.(method, path, options);
+  const carried = !options.timeoutMs && link.carrier?.(method, path, options);
   if (carried) return carried;
-  if ((method !== "GET" && !options.key) || options.body instanceof Blob) return askOverHttp(method, path, options);
+  if ((method !== "GET" && !options.key) || options.body instanceof Blob) {
+    return askAnyPathOverHttp(method, path, options);
+  }
   const { signal: again } = repeat;
   const signal = options.signal ? AbortSignal.any([options.signal, again]) : again;
-  return askOverHttp(method, path, { ...options, signal }).catch((error) => {
+  return askAnyPathOverHttp(method, path, { ...options, signal }).catch((error) => {
     if (again.aborted && !options.signal?.aborted) return dispatch(method, path, options);
     throw error;
   });
@@ -185,12 +200,15 @@ function dispatch(method, path, options) {
  * Sends a request once, and gives any answer. It rejects if there is none: a write may then have taken effect.
  * @param {string} method @param {string} path @param {Options} options
  */
-export async function ask(method, path, options = {}) {
+export async function askAnyPath(method, path, options = {}) {
   if (link.gate) await link.gate;
   const answer = await dispatch(method, path, options);
   if (answer.status === 401 && link.user) link.onUnauthorized();
   return answer;
 }
+
+/** `askAnyPath` for a path that the type check knows. @type {Ask} */
+export const ask = askAnyPath;
 
 /** Whether the same request may succeed later. An unfinished upgrade can take days. @param {Answer} answer */
 export const isPassing = ({ status, body }) =>
@@ -220,14 +238,14 @@ export const endPauses = () => [...pausing].forEach((end) => end());
 
 /**
  * Reads, and tries again while the cluster is unavailable, until `signal` aborts. A refusal throws an `ApiError`.
- * @template [T=any]
- * @param {string} path
+ * @template {string} Path
+ * @param {KnownPath<"GET", Path>} path
  * @param {{ signal?: AbortSignal }} options
- * @returns {Promise<T>}
+ * @returns {Promise<ResponseOf<"GET", Path>>}
  */
 export async function get(path, { signal } = {}) {
   for (let failures = 1;; failures += 1) {
-    const answer = await ask("GET", path, { signal }).catch(() => null);
+    const answer = await askAnyPath("GET", path, { signal }).catch(() => null);
     signal?.throwIfAborted();
     if (answer && answer.status < 400) return answer.body;
     if (answer && !isPassing(answer)) throw new ApiError(answer);
@@ -235,13 +253,16 @@ export async function get(path, { signal } = {}) {
   }
 }
 
-/** Like `get`, but a refusal gives null. @type {<T = any>(path: string) => Promise<T | null>} */
+/**
+ * Like `get`, but a refusal gives null.
+ * @type {<Path extends string>(path: KnownPath<"GET", Path>) => Promise<ResponseOf<"GET", Path> | null>}
+ */
 export const getOrNull = (path) => get(path).catch(() => null);
 
 /** `request` with the caller's key. @param {string} method @param {string} path @param {Options} options gets each new key */
 export async function insist(method, path, options, attempts = WRITE_ATTEMPTS) {
   for (let failures = 1;; failures += 1) {
-    const answer = await ask(method, path, { ...options }).catch(() => null);
+    const answer = await askAnyPath(method, path, { ...options }).catch(() => null);
     if (answer && answer.status < 400) return answer.body;
     // An aborted request never took effect, and its key is used up.
     const isAborted = answer?.body?.code === "aborted";
@@ -254,6 +275,8 @@ export async function insist(method, path, options, attempts = WRITE_ATTEMPTS) {
 
 /**
  * Writes with an idempotency key, and repeats the request a few times with the same key. It throws an `ApiError`.
- * @type {<T = any>(method: string, path: string, body?: unknown, attempts?: number) => Promise<T>}
+ * @type {<Method extends string, Path extends string>(
+ *   method: Method, path: KnownPath<Method, Path>, body?: unknown, attempts?: number
+ * ) => Promise<ResponseOf<Method, Path>>}
  */
 export const request = (method, path, body, attempts) => insist(method, path, { key: newKey(), body }, attempts);

@@ -2,12 +2,12 @@
 // While somebody looks at the page or waits for an answer, a quiet socket gets a probe, which must be answered soon.
 
 const QUIET_MS = 1_250;
-const PATIENCE_MS = 1_500;
+const TIMEOUT_MS = 1_500;
 /** The gateway sends something about every 5 s by itself. */
 const SILENCE_MS = 12_000;
 /** A later check means that the page itself was frozen, so messages may be waiting unread. */
 const FROZEN_MS = 1_000;
-/** A line that lives this long ends the extra patience. */
+/** A line that lives this long ends the longer timeout. */
 const STEADY_MS = 60_000;
 
 export class Silence {
@@ -17,13 +17,13 @@ export class Silence {
   /** @type {number | null} */
   #probedAt = null;
   /** It doubles with each end. On a slow link, a large answer may take longer than the first one. */
-  #patienceMs = PATIENCE_MS;
+  #timeoutMs = TIMEOUT_MS;
 
   /** @param {number} now */
   hear(now) {
     this.#heardAt = now;
     this.#probedAt = null;
-    if (now - this.#endedAt > STEADY_MS) this.#patienceMs = PATIENCE_MS;
+    if (now - this.#endedAt > STEADY_MS) this.#timeoutMs = TIMEOUT_MS;
   }
 
   /**
@@ -34,10 +34,10 @@ export class Silence {
   check(now, mayProbe) {
     if (now - this.#checkedAt > FROZEN_MS) this.#probedAt = null;
     this.#checkedAt = now;
-    if (now - this.#heardAt > SILENCE_MS || now - (this.#probedAt ?? now) > this.#patienceMs) {
+    if (now - this.#heardAt > SILENCE_MS || now - (this.#probedAt ?? now) > this.#timeoutMs) {
       this.#endedAt = this.#heardAt = now;
       this.#probedAt = null;
-      this.#patienceMs = Math.min(2 * this.#patienceMs, SILENCE_MS);
+      this.#timeoutMs = Math.min(2 * this.#timeoutMs, SILENCE_MS);
       return "end";
     }
     if (!mayProbe || this.#probedAt !== null || now - this.#heardAt < QUIET_MS) return;

@@ -3124,3 +3124,666 @@
  *   message?: Message | null,
  * }} WrittenMessage
  */
+
+/**
+ * @typedef {{
+ *   "healthz": {
+ *     "GET": Health,
+ *   },
+ *   "metrics": {
+ *     "GET": unknown,
+ *   },
+ *   "readyz": {
+ *     "GET": Health,
+ *   },
+ *   "v1": {
+ *     "alerts": {
+ *       "GET": AlertList,
+ *       "POST": Alert,
+ *       "*": {
+ *         "GET": AlertDetails,
+ *         "acknowledge": {
+ *           "POST": Alert,
+ *         },
+ *         "escalate": {
+ *           "POST": Alert,
+ *         },
+ *         "export": {
+ *           "GET": AlertExport,
+ *         },
+ *         "resolve": {
+ *           "POST": Alert,
+ *         },
+ *         "snooze": {
+ *           "POST": Alert,
+ *         },
+ *       },
+ *     },
+ *     "apps": {
+ *       "GET": AppList,
+ *       "POST": CreatedApp,
+ *       "*": {
+ *         "DELETE": RemovedApp,
+ *         "PUT": ChangedApp,
+ *         "check": {
+ *           "POST": AppCheck,
+ *         },
+ *         "secrets": {
+ *           "POST": CreatedApp,
+ *         },
+ *       },
+ *     },
+ *     "assistants": {
+ *       "GET": AssistantList,
+ *       "consents": {
+ *         "POST": GivenConsent,
+ *       },
+ *       "requests": {
+ *         "POST": AssistantRequest,
+ *       },
+ *       "*": {
+ *         "PUT": ChangedAssistant,
+ *       },
+ *     },
+ *     "audit": {
+ *       "GET": AuditList,
+ *     },
+ *     "backups": {
+ *       "POST": TeamSettings,
+ *     },
+ *     "calls": {
+ *       "GET": RunningCalls,
+ *       "servers": {
+ *         "POST": CallServers,
+ *       },
+ *       "test": {
+ *         "POST": TestAnswer,
+ *       },
+ *     },
+ *     "channels": {
+ *       "GET": ChannelList,
+ *       "*": {
+ *         "DELETE": OneChannel,
+ *         "GET": OneChannel,
+ *         "PATCH": ChangedChannel,
+ *         "PUT": OneChannel,
+ *         "bookmarks": {
+ *           "GET": BookmarkList,
+ *           "POST": ChangedBookmark,
+ *           "*": {
+ *             "DELETE": ChangedBookmark,
+ *             "PATCH": ChangedBookmark,
+ *           },
+ *         },
+ *         "call": {
+ *           "POST": CallAnswer,
+ *           "link": {
+ *             "POST": WrittenMessage,
+ *           },
+ *           "rings": {
+ *             "*": {
+ *               "DELETE": RingSet,
+ *               "PUT": RingSet,
+ *             },
+ *           },
+ *         },
+ *         "closed": {
+ *           "DELETE": ClosedState,
+ *           "PUT": ClosedState,
+ *         },
+ *         "delete": {
+ *           "POST": ChangedChannel,
+ *         },
+ *         "draft": {
+ *           "PUT": SavedDraft,
+ *         },
+ *         "files": {
+ *           "POST": UploadedFile,
+ *         },
+ *         "members": {
+ *           "DELETE": Membership,
+ *           "GET": MemberList,
+ *           "POST": Membership,
+ *         },
+ *         "messages": {
+ *           "GET": MessagePage,
+ *           "POST": WrittenMessage,
+ *         },
+ *         "notifications": {
+ *           "PUT": Choice,
+ *         },
+ *         "read": {
+ *           "PUT": ReadPosition,
+ *         },
+ *         "restore": {
+ *           "POST": ChangedChannel,
+ *         },
+ *         "scheduled": {
+ *           "POST": ScheduledId,
+ *         },
+ *         "stars": {
+ *           "GET": MessagePage,
+ *         },
+ *         "system-messages": {
+ *           "GET": SystemMessageList,
+ *         },
+ *         "typing": {
+ *           "POST": Typing,
+ *         },
+ *         "webhooks": {
+ *           "GET": ChannelWebhookList,
+ *           "POST": CreatedWebhook,
+ *         },
+ *       },
+ *     },
+ *     "cluster": {
+ *       "GET": Cluster,
+ *       "changes": {
+ *         "GET": ViewChangeList,
+ *       },
+ *     },
+ *     "commands": {
+ *       "GET": CommandList,
+ *     },
+ *     "conversations": {
+ *       "POST": OpenedConversation,
+ *     },
+ *     "deleted-channels": {
+ *       "GET": DeletedChannelList,
+ *     },
+ *     "directory": {
+ *       "channels": {
+ *         "GET": FoundChannels,
+ *       },
+ *       "users": {
+ *         "GET": FoundUsers,
+ *       },
+ *     },
+ *     "drafts": {
+ *       "GET": DraftList,
+ *     },
+ *     "emoji": {
+ *       "GET": EmojiList,
+ *       "*": {
+ *         "DELETE": ChangedEmoji,
+ *         "PUT": ChangedEmoji,
+ *         "alias": {
+ *           "PUT": ChangedEmoji,
+ *         },
+ *         "picture": {
+ *           "GET": unknown,
+ *         },
+ *       },
+ *     },
+ *     "events": {
+ *       "GET": unknown,
+ *     },
+ *     "files": {
+ *       "*": {
+ *         "GET": unknown,
+ *         "copies": {
+ *           "POST": UploadedFile,
+ *         },
+ *         "pdf": {
+ *           "GET": unknown,
+ *         },
+ *         "thumbnail": {
+ *           "GET": unknown,
+ *           "PUT": ThumbnailSet,
+ *         },
+ *       },
+ *     },
+ *     "groups": {
+ *       "GET": GroupList,
+ *       "POST": Group,
+ *       "*": {
+ *         "DELETE": RemovedGroup,
+ *         "PATCH": Group,
+ *         "members": {
+ *           "GET": MemberList,
+ *         },
+ *       },
+ *     },
+ *     "guests": {
+ *       "POST": Invitation,
+ *     },
+ *     "inbox": {
+ *       "GET": InboxPage,
+ *       "additions": {
+ *         "GET": AdditionList,
+ *         "*": {
+ *           "DELETE": ChangedChannel,
+ *         },
+ *       },
+ *       "done": {
+ *         "POST": Marked,
+ *       },
+ *       "summary": {
+ *         "GET": InboxSummary,
+ *       },
+ *     },
+ *     "interactions": {
+ *       "POST": InteractionResult,
+ *     },
+ *     "invitations": {
+ *       "POST": ListedPeople,
+ *     },
+ *     "jobs": {
+ *       "GET": JobList,
+ *     },
+ *     "later": {
+ *       "GET": Later,
+ *     },
+ *     "limits": {
+ *       "GET": Limits,
+ *     },
+ *     "machines": {
+ *       "GET": MachineList,
+ *     },
+ *     "mail": {
+ *       "test": {
+ *         "POST": MailTest,
+ *       },
+ *       "unsubscribe": {
+ *         "*": {
+ *           "GET": unknown,
+ *           "POST": Accepted,
+ *         },
+ *       },
+ *     },
+ *     "me": {
+ *       "GET": OwnConversations,
+ *       "PATCH": ChangedUser,
+ *       "changes": {
+ *         "GET": OwnChanges,
+ *       },
+ *       "clients": {
+ *         "*": {
+ *           "PUT": Presence,
+ *         },
+ *       },
+ *       "devices": {
+ *         "GET": DeviceList,
+ *         "POST": Device,
+ *         "*": {
+ *           "DELETE": RemovedDevice,
+ *           "test": {
+ *             "POST": PushTest,
+ *           },
+ *         },
+ *       },
+ *       "email": {
+ *         "DELETE": Accepted,
+ *         "PUT": Accepted,
+ *         "confirm": {
+ *           "POST": Accepted,
+ *         },
+ *       },
+ *       "notifications": {
+ *         "PATCH": AccountAttributes,
+ *       },
+ *       "passkeys": {
+ *         "GET": PasskeyList,
+ *         "POST": PasskeyList,
+ *         "challenge": {
+ *           "POST": PasskeyChallenge,
+ *         },
+ *         "*": {
+ *           "PATCH": PasskeyList,
+ *           "remove": {
+ *             "POST": PasskeyList,
+ *           },
+ *         },
+ *       },
+ *       "picture": {
+ *         "PUT": ChangedPicture,
+ *       },
+ *       "read": {
+ *         "PUT": StoredPositions,
+ *       },
+ *       "recovery-codes": {
+ *         "POST": RecoveryCodes,
+ *       },
+ *       "ring-devices": {
+ *         "POST": RingDevice,
+ *         "*": {
+ *           "DELETE": RingSetup,
+ *         },
+ *       },
+ *       "ring-setup": {
+ *         "GET": RingSetup,
+ *         "PATCH": RingSetup,
+ *       },
+ *       "rings": {
+ *         "GET": AlertRings,
+ *         "*": {
+ *           "answer": {
+ *             "POST": AlertRings,
+ *           },
+ *         },
+ *       },
+ *       "second-factor": {
+ *         "PUT": RecoveryCodes,
+ *         "remove": {
+ *           "POST": RemovedFactor,
+ *         },
+ *       },
+ *       "shifts": {
+ *         "link": {
+ *           "POST": CalendarLink,
+ *         },
+ *       },
+ *       "sidebar": {
+ *         "GET": Sidebar,
+ *         "PUT": SavedSidebar,
+ *       },
+ *       "sign-in": {
+ *         "GET": OwnSignIn,
+ *       },
+ *     },
+ *     "messages": {
+ *       "*": {
+ *         "DELETE": WrittenMessage,
+ *         "GET": OneMessage,
+ *         "PATCH": WrittenMessage,
+ *         "done": {
+ *           "DELETE": Marked,
+ *           "PUT": Marked,
+ *         },
+ *         "files": {
+ *           "*": {
+ *             "DELETE": WrittenMessage,
+ *           },
+ *         },
+ *         "finish": {
+ *           "POST": WrittenMessage,
+ *         },
+ *         "move": {
+ *           "POST": MovedThread,
+ *         },
+ *         "pieces": {
+ *           "POST": AppendedPiece,
+ *         },
+ *         "poll": {
+ *           "close": {
+ *             "POST": WrittenMessage,
+ *           },
+ *           "voters": {
+ *             "GET": PollVoterList,
+ *           },
+ *         },
+ *         "preview": {
+ *           "DELETE": WrittenMessage,
+ *           "picture": {
+ *             "GET": unknown,
+ *           },
+ *         },
+ *         "reactions": {
+ *           "DELETE": WrittenMessage,
+ *           "PUT": WrittenMessage,
+ *         },
+ *         "reminder": {
+ *           "DELETE": Reminder,
+ *           "PUT": Reminder,
+ *         },
+ *         "replies": {
+ *           "GET": MessagePage,
+ *         },
+ *         "saved": {
+ *           "DELETE": Marked,
+ *           "PUT": Marked,
+ *         },
+ *         "star": {
+ *           "DELETE": WrittenMessage,
+ *           "PUT": WrittenMessage,
+ *         },
+ *         "stop": {
+ *           "POST": WrittenMessage,
+ *         },
+ *         "vote": {
+ *           "GET": OwnVote,
+ *           "PUT": WrittenMessage,
+ *         },
+ *         "follow": {
+ *           "DELETE": Following,
+ *           "GET": ThreadState,
+ *           "PUT": Following,
+ *         },
+ *         "read": {
+ *           "PUT": ThreadPosition,
+ *         },
+ *       },
+ *     },
+ *     "on-call": {
+ *       "GET": OnCall,
+ *       "settings": {
+ *         "GET": RingSettings,
+ *         "PATCH": RingSettings,
+ *       },
+ *       "teams": {
+ *         "POST": OnCallTeam,
+ *         "*": {
+ *           "DELETE": OnCall,
+ *           "PATCH": OnCallTeam,
+ *           "overrides": {
+ *             "POST": OnCallTeam,
+ *           },
+ *           "sources": {
+ *             "GET": AlertSources,
+ *             "POST": AlertSource,
+ *             "*": {
+ *               "DELETE": AlertSources,
+ *               "PATCH": AlertSources,
+ *             },
+ *           },
+ *         },
+ *       },
+ *       "test": {
+ *         "GET": AlertTest,
+ *         "POST": AlertTest,
+ *       },
+ *     },
+ *     "open-alerts": {
+ *       "GET": OpenAlerts,
+ *       "acknowledge": {
+ *         "POST": AnsweredAlerts,
+ *       },
+ *       "resolve": {
+ *         "POST": AnsweredAlerts,
+ *       },
+ *     },
+ *     "openapi.json": {
+ *       "GET": Document,
+ *     },
+ *     "password": {
+ *       "POST": SignedIn,
+ *       "forgotten": {
+ *         "POST": Accepted,
+ *       },
+ *       "link": {
+ *         "POST": LinkOwner,
+ *       },
+ *     },
+ *     "pictures": {
+ *       "*": {
+ *         "GET": unknown,
+ *       },
+ *     },
+ *     "push": {
+ *       "key": {
+ *         "GET": PushKey,
+ *       },
+ *     },
+ *     "reminders": {
+ *       "POST": ScheduledId,
+ *     },
+ *     "rings": {
+ *       "*": {
+ *         "GET": RingPreview,
+ *         "POST": RingOutcome,
+ *       },
+ *     },
+ *     "risks": {
+ *       "GET": RiskList,
+ *       "*": {
+ *         "acceptance": {
+ *           "DELETE": RiskList,
+ *           "PUT": RiskList,
+ *         },
+ *       },
+ *     },
+ *     "scheduled": {
+ *       "GET": ScheduledList,
+ *       "*": {
+ *         "DELETE": ScheduledId,
+ *         "PATCH": ScheduledId,
+ *         "send": {
+ *           "POST": WrittenMessage,
+ *         },
+ *       },
+ *     },
+ *     "search": {
+ *       "GET": MessagePage,
+ *     },
+ *     "second-factor": {
+ *       "secret": {
+ *         "POST": ProposedFactor,
+ *       },
+ *     },
+ *     "session": {
+ *       "DELETE": SignedIn,
+ *       "GET": Session,
+ *       "POST": SignedIn,
+ *       "passkey": {
+ *         "POST": SignedIn,
+ *         "challenge": {
+ *           "POST": PasskeyChallenge,
+ *         },
+ *       },
+ *       "ticket": {
+ *         "PUT": UsedTicket,
+ *       },
+ *       "tickets": {
+ *         "POST": MachineTickets,
+ *       },
+ *     },
+ *     "socket": {
+ *       "GET": unknown,
+ *     },
+ *     "sso": {
+ *       "POST": ProviderAddress,
+ *       "finish": {
+ *         "POST": SignedOn,
+ *       },
+ *     },
+ *     "stars": {
+ *       "GET": MessagePage,
+ *     },
+ *     "storage": {
+ *       "GET": StorageUse,
+ *     },
+ *     "suspensions": {
+ *       "GET": SuspensionList,
+ *       "confirm": {
+ *         "POST": AccountDecisions,
+ *       },
+ *       "resume": {
+ *         "POST": AccountDecisions,
+ *       },
+ *     },
+ *     "team": {
+ *       "GET": Team,
+ *       "PATCH": Team,
+ *       "directory": {
+ *         "GET": Directory,
+ *         "sync": {
+ *           "POST": Directory,
+ *         },
+ *       },
+ *       "join": {
+ *         "POST": SignedIn,
+ *       },
+ *       "join-link": {
+ *         "DELETE": CurrentJoinLink,
+ *         "GET": CurrentJoinLink,
+ *         "POST": CurrentJoinLink,
+ *         "check": {
+ *           "POST": UsableJoinLink,
+ *         },
+ *       },
+ *       "sign-in": {
+ *         "PATCH": SignInRules,
+ *       },
+ *     },
+ *     "threads": {
+ *       "GET": ThreadPage,
+ *       "unread": {
+ *         "GET": UnreadThreadList,
+ *       },
+ *     },
+ *     "tokens": {
+ *       "GET": TokenList,
+ *       "POST": CreatedToken,
+ *       "*": {
+ *         "DELETE": RevokedToken,
+ *       },
+ *     },
+ *     "users": {
+ *       "GET": UserList,
+ *       "POST": Invitation,
+ *       "*": {
+ *         "DELETE": DisabledUser,
+ *         "PATCH": ChangedUser,
+ *         "access": {
+ *           "PUT": ChangedAccess,
+ *         },
+ *         "bring-back": {
+ *           "POST": UnblockedUser,
+ *         },
+ *         "link": {
+ *           "POST": Invitation,
+ *         },
+ *         "passkeys": {
+ *           "reset": {
+ *             "POST": RemovedFactor,
+ *           },
+ *         },
+ *         "picture": {
+ *           "DELETE": ChangedPicture,
+ *         },
+ *         "removal": {
+ *           "GET": Removal,
+ *         },
+ *         "second-factor": {
+ *           "reset": {
+ *             "POST": RemovedFactor,
+ *           },
+ *         },
+ *         "sessions": {
+ *           "DELETE": EndedSessions,
+ *         },
+ *         "stolen": {
+ *           "POST": StolenReset,
+ *         },
+ *         "unblock": {
+ *           "POST": UnblockedUser,
+ *         },
+ *       },
+ *     },
+ *     "webhooks": {
+ *       "GET": WebhookList,
+ *       "POST": CreatedWebhook,
+ *       "*": {
+ *         "DELETE": RevokedWebhook,
+ *         "secret": {
+ *           "DELETE": WebhookSigning,
+ *           "PUT": WebhookSigning,
+ *         },
+ *       },
+ *     },
+ *     "withheld": {
+ *       "GET": WithheldList,
+ *     },
+ *   },
+ * }} Routes
+ */

@@ -18,7 +18,7 @@ const SLOW_DOWN_MS = 3_000;
 const NO_NAME = t("A name needs 1 to 80 letters or digits. A letter outside a-z counts as two or more.");
 
 /** @param {string} name */
-const pathOf = (name) => `/v1/emoji/${encodeURIComponent(name)}`;
+const pathOf = (name) => /** @type {const} */ (`/v1/emoji/${encodeURIComponent(name)}`);
 
 /** @param {string} name @param {File} file */
 async function put(name, file) {
@@ -45,7 +45,7 @@ const addOne = (file) =>
   });
 
 /** A large folder can meet the limit of requests. @param {File} file @param {() => boolean} isWanted */
-async function putPatiently(file, isWanted) {
+async function putWithRetries(file, isWanted) {
   for (;;) {
     try {
       return await put(nameOfFile(file), file);
@@ -86,7 +86,7 @@ async function addMany(files) {
   for (const file of files) {
     if (!element.isConnected) break;
     const old = progress.value;
-    progress.value = await putPatiently(file, () => element.isConnected).then(
+    progress.value = await putWithRetries(file, () => element.isConnected).then(
       () => ({ ...old, added: old.added + 1 }),
       (error) => /** @type {Progress} */ ({ ...old, refused: [...old.refused, [file.name, reasonOf(error)]] }),
     );

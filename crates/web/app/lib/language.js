@@ -7,7 +7,7 @@
 
 export const LANGUAGES = ["en", "de", "fr", "es", "ja"];
 export const PSEUDO = "en-XA";
-const PATIENCE_MS = 4_000;
+const TIMEOUT_MS = 4_000;
 
 /** Unit tests have no page, and are English on every machine. */
 const root = globalThis.document?.documentElement;
@@ -30,7 +30,7 @@ async function load() {
   if (tag === PSEUDO) stretch = (await import("./pseudo.js")).stretch;
   else if (tag !== "en") {
     const address = new URL(`../languages/${tag}.json`, import.meta.url);
-    const answer = await fetch(address, { signal: AbortSignal.timeout(PATIENCE_MS) });
+    const answer = await fetch(address, { signal: AbortSignal.timeout(TIMEOUT_MS) });
     if (!answer.ok) return "en";
     texts = { ...await answer.json() };
   }

@@ -50,7 +50,7 @@ export function loadSheet(path) {
 }
 
 /** @template T @param {() => Promise<T>} load */
-async function loadPatiently(load) {
+async function loadWithRetries(load) {
   if (mayFail()) await untilAnswer();
   try {
     return await load();
@@ -78,7 +78,7 @@ export function lazy(load, ...paths) {
     hasFailed.value = isIncomplete.value = true;
   };
   const read = () => {
-    loading ??= loadPatiently(loadAll).then(([code]) => loaded.value = code, fail);
+    loading ??= loadWithRetries(loadAll).then(([code]) => loaded.value = code, fail);
     return loaded.value;
   };
   return Object.assign(read, { hasFailed });

@@ -3,7 +3,7 @@
 // Each costs one request, which is never repeated. It marks nothing as seen, and the snapshot leaves it out.
 // The timeline then follows the events like any other, so it also ends with the user's access.
 
-import { ApiError, ask, channelApi, isPassing } from "../api/client.js";
+import { ApiError, askAnyPath, channelApi, isPassing } from "../api/client.js";
 import { effect, untracked } from "../lib/signal.js";
 import { connection } from "./connection.js";
 import { isCounted, newItems } from "./inbox.js";
@@ -35,7 +35,7 @@ const mayFetch = () => connection.peek().state === "live" && Date.now() - busyAt
 
 /** Like `get`, without its retries. @param {string} path */
 async function getOnce(path) {
-  const answer = await ask("GET", path).catch(() => null);
+  const answer = await askAnyPath("GET", path).catch(() => null);
   if (answer && answer.status < 400) return answer.body;
 
   if (!answer || isPassing(answer)) busyAt = Date.now();

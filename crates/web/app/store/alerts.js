@@ -86,7 +86,10 @@ export async function actOn({ id, turn, revision }, act, seconds) {
   return after;
 }
 
-/** Answers the alerts that a list or a ring has counted. @param {string} path */
+/**
+ * Answers the alerts that a list or a ring has counted.
+ * @template {string} Path @param {import("../api/routes.js").KnownPath<"POST", Path>} path
+ */
 export async function answerAll(path) {
   await request("POST", path);
   await Promise.all([loadRings(), reloadAlerts()]);

@@ -62,7 +62,7 @@ export const allCommands = () => (apps.value ?? []).flatMap((app) => app.command
 
 /**
  * Waits for the app's answer, or throws. It never retries, because the app may have acted.
- * @param {string} type @param {object} fields
+ * @param {string} type @param {object} fields @returns {Promise<import("../api/types.js").InteractionResult>}
  */
 export async function interact(type, fields) {
   // The server's 401 would reload the page.

@@ -110,7 +110,8 @@ export function changeDraftFile(key, fields) {
 }
 
 /** Adds a text below what the user has typed there. @param {Place} place @param {string} text */
-export const appendToDraft = (place, text) => setDraft(place, { text: [draft(place).text, text].filter(Boolean).join("\n") });
+export const appendToDraft = (place, text) =>
+  setDraft(place, { text: [draft(place).text, text].filter(Boolean).join("\n") });
 
 /** Removes a text that has gone out. The user may have typed on meanwhile. @param {Place} place @param {string} sent */
 export function dropText(place, sent) {

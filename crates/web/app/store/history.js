@@ -1,7 +1,7 @@
 // Writes the browser's history in order. A move backwards is asynchronous, so later changes wait for its end.
 
 /** A browser ignores a move to an entry that it has dropped, and sends no event. */
-const PATIENCE_MS = 2_000;
+const TIMEOUT_MS = 2_000;
 
 /** @type {(() => void)[]} */
 const waiting = [];
@@ -29,7 +29,7 @@ export const replaceEntry = (state, address) => inTurn(() => history.replaceStat
 /** Moves backwards without a call of the listener of `onMove`. @param {number} count */
 export const rewind = (count) =>
   inTurn(() => {
-    deadline = setTimeout(arrive, PATIENCE_MS);
+    deadline = setTimeout(arrive, TIMEOUT_MS);
     history.go(-count);
   });
 

@@ -98,7 +98,8 @@ export function learnPosted(plain, receipt) {
 
 /**
  * Reads a page of messages, such as a search, and puts them into the store. The inbox's lists wrap each message.
- * @param {string} path @param {AbortSignal} [signal] @param {typeof get} [read]
+ * @param {string} path @param {AbortSignal} [signal]
+ * @param {(path: any, options: { signal?: AbortSignal }) => Promise<any>} [read]
  */
 export async function readMessages(path, signal, read = get) {
   const since = tick;

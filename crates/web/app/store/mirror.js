@@ -22,8 +22,8 @@ export const newestFirst = (items) => items.toSorted((a, b) => a.id < b.id ? 1 :
 
 /** It keeps the first page's `since`, so the next call repeats what changed between the pages. @param {Extras & { since?: string }} query */
 async function readPages(query) {
-  /** @type {Changes | null} */
-  const first = await getOrNull(withQuery(PATH, query));
+  // Only the later pages lack the inbox.
+  const first = /** @type {Changes | null} */ (await getOrNull(withQuery(PATH, query)));
   if (!first?.since) return null;
 
   for (let after = first.next; after;) {

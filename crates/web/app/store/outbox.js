@@ -280,7 +280,7 @@ async function deliver(id) {
       change(id, { key: keyAfter(key) });
       if (failures === 1) continue;
     } else if (answer && answer.status >= 400 && answer.status !== 401 && !isPassing(answer)) {
-      const reason = REASONS[answer.body.code] ?? sentence(explain(answer.body) ?? t("The server refused it."));
+      const reason = REASONS[answer.body.code ?? ""] ?? sentence(explain(answer.body) ?? t("The server refused it."));
       return change(id, { state: "failed", reason });
     }
     wait(id);

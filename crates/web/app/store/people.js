@@ -11,8 +11,7 @@ import { KeptPeople } from "./kept-people.js";
 import { isShared } from "./session.js";
 /** @import { User } from "../api/types.js" */
 
-/** @typedef {Partial<User> & { handle: string, picture?: string | null, slack_id?: string, member?: boolean }} Person */
-/** @typedef {{ users: Person[], total: number, next?: string | null, has_more: boolean }} PeoplePage */
+/** @typedef {Partial<User> & { handle: string, picture?: string | null, slack_id?: string, member?: boolean | null }} Person */
 
 /** Answers and events leave out what is not set. */
 export const UNSET = Object.fromEntries(
@@ -139,7 +138,6 @@ export function noteAuthor(handle) {
  * @param {AbortSignal} [signal]
  */
 export async function searchPeople(query, signal) {
-  /** @type {PeoplePage} */
   const page = await get(withQuery("/v1/directory/users", query), { signal });
   page.users.forEach(learnWhole);
   return page;

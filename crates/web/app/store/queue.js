@@ -7,7 +7,7 @@
 //
 // Messages have the outbox. An action on an alert never waits: a late one would silence an alert that rings again.
 
-import { ApiError, ask, isPassing, newKey, pause, pauseAfter } from "../api/client.js";
+import { ApiError, askAnyPath, isPassing, newKey, pause, pauseAfter } from "../api/client.js";
 import { t } from "../lib/language.js";
 import { isCut } from "../lib/network.js";
 import { holdPage } from "../lib/reload.js";
@@ -108,7 +108,7 @@ async function send(entry) {
   if (Date.now() - action.at >= AGE_MAX_MS) return void finish(entry, { reason: t("It has waited too long.") });
 
   const [method, path, body] = kind.request(action.fields);
-  const answer = await ask(method, path, { key, body }).catch(() => null);
+  const answer = await askAnyPath(method, path, { key, body }).catch(() => null);
   if (!answer) return answer;
 
   // An aborted request never took effect, and its key is used up.

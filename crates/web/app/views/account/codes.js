@@ -1,6 +1,6 @@
 // The dialogs of the second factor: a one-time code, the set-up with its QR code, and the recovery codes.
 
-import { askOverHttp, link } from "../../api/client.js";
+import { askAnyPathOverHttp, askOverHttp, link } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
 import { openDialog } from "../ui/dialog.js";
@@ -82,9 +82,9 @@ export async function setUpFactor({ handle, secret }, repeat, { reason = "", mor
  * @returns {Promise<Answer>}
  */
 export async function askWithCode(method, path, body) {
-  const first = await askOverHttp(method, path, { body });
+  const first = await askAnyPathOverHttp(method, path, { body });
   /** @type {Repeat} */
-  const repeat = (fields) => askOverHttp(method, path, { body: { ...body, ...fields } });
+  const repeat = (fields) => askAnyPathOverHttp(method, path, { body: { ...body, ...fields } });
   if (first.body.code === "second_factor_needed") {
     return setUpFactor({ handle: link.user, ...body }, repeat, { reason: t("Your team requires it.") });
   }

@@ -60,12 +60,12 @@ function Arrived() {
 /** The password is set already, so a failure here must not keep the user out. @param {string} name @param {Blob | null} picture */
 async function saveProfile(name, picture) {
   let trouble = "";
-  const save = async (/** @type {string} */ method, /** @type {string} */ path, /** @type {object} */ body) => {
-    const answer = await askOverHttp(method, path, { body }).catch(() => null);
+  const save = async (/** @type {Promise<import("../../api/client.js").Answer>} */ sent) => {
+    const answer = await sent.catch(() => null);
     if (answer?.status !== 200) trouble = errorOf(answer);
   };
-  if (name) await save("PATCH", "/v1/me", { display_name: name });
-  if (picture) await save("PUT", "/v1/me/picture", picture);
+  if (name) await save(askOverHttp("PATCH", "/v1/me", { body: { display_name: name } }));
+  if (picture) await save(askOverHttp("PUT", "/v1/me/picture", { body: picture }));
   return { isNewcomer: Boolean(name), trouble };
 }
 

@@ -1,6 +1,6 @@
 // Asks for the user's password when the gateway wants it, before a new token or link.
 
-import { askOverHttp } from "../../api/client.js";
+import { askAnyPathOverHttp } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
 import { me } from "../../store/session.js";
@@ -86,7 +86,7 @@ async function askUnlessRemembered(repeat) {
  * @returns {Promise<Answer>}
  */
 export async function askWithPassword(method, path, body, confirm = askInDialog) {
-  const first = await askOverHttp(method, path, { body });
+  const first = await askAnyPathOverHttp(method, path, { body });
   if (first.body.code === "sign_in_needed") await offerNewSignIn();
   if (first.body.code !== "password_needed") return first;
   const last = await confirm((password) => askWithCode(method, path, { ...body, password }));

@@ -15,7 +15,7 @@ import { ProviderFirst } from "./single-sign-on.js";
 import { Welcome } from "./welcome.js";
 
 /** The gateway may first wait for a silent provider of single sign-on. */
-const PASSKEY_PATIENCE_MS = 60_000;
+const PASSKEY_TIMEOUT_MS = 60_000;
 
 /** The server's sentence says "handle", which the page calls a username. @param {Record<string, string>} fields */
 async function send(fields) {
@@ -36,7 +36,7 @@ async function sendPasskey() {
   const challenge = await askOverHttp("POST", "/v1/session/passkey/challenge").catch(() => null);
   if (challenge?.status !== 200) throw new ApiError(challenge);
 
-  const proof = { body: await signChallenge(challenge.body), patienceMs: PASSKEY_PATIENCE_MS };
+  const proof = { body: await signChallenge(challenge.body), timeoutMs: PASSKEY_TIMEOUT_MS };
   const answer = await askOverHttp("POST", "/v1/session/passkey", proof).catch(() => null);
   if (answer?.status !== 200) throw new ApiError(answer);
   await loadSession();

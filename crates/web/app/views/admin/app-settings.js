@@ -26,7 +26,7 @@ import { isDone, toast } from "../ui/toast.js";
  */
 
 /** @param {App} app */
-export const appPath = ({ name }) => `/v1/apps/${encodeURIComponent(name)}`;
+export const appPath = ({ name }) => /** @type {const} */ (`/v1/apps/${encodeURIComponent(name)}`);
 
 /** @param {any} record @param {string} name @param {string} label @param {object} [more] */
 const field = (record, name, label, more) => h(Field, { label, name, value: record[name] ?? "", ...more });

@@ -116,7 +116,9 @@ async function toggleGuests({ app, reload }) {
 /** @param {AppProps} props */
 async function check({ app, reload }) {
   const { ok, cause } = await request("POST", `${appPath(app)}/check`);
-  toast(ok ? t("The app is reachable.") : t("The app is not reachable: {cause}.", { cause }), { bad: !ok });
+  toast(ok ? t("The app is reachable.") : t("The app is not reachable: {cause}.", { cause: cause ?? "" }), {
+    bad: !ok,
+  });
   reload();
 }
 

@@ -28,7 +28,7 @@ const PICTURED_MAX = 20;
 const ROLES = { "": t("None|role"), admin: t("Admin|role"), guest: t("Guest") };
 
 /** @param {Group} group */
-const pathOf = ({ key }) => `/v1/groups/${encodeURIComponent(key)}`;
+const pathOf = ({ key }) => /** @type {const} */ (`/v1/groups/${encodeURIComponent(key)}`);
 
 /** @param {Group} group */
 async function readMembers(group) {

@@ -35,7 +35,7 @@ export function actionsCell(name, open) {
 }
 
 /** @param {string} handle */
-export const userPath = (handle) => `/v1/users/${encodeURIComponent(handle)}`;
+export const userPath = (handle) => /** @type {const} */ (`/v1/users/${encodeURIComponent(handle)}`);
 
 /** @param {FoundUser} user */
 export const isOfDirectory = ({ details }) => (details?.source ?? "admin") !== "admin";

@@ -141,7 +141,7 @@ export function AssistantSettings() {
   const [policy, setPolicy] = useState("");
   const list = usePages("", async (_, signal) => {
     const [{ assistants }, team] = await Promise.all(
-      ["/v1/assistants", "/v1/team"].map((path) => get(path, { signal })),
+      [get("/v1/assistants", { signal }), get("/v1/team", { signal })],
     );
     setPolicy(team.assistants);
     const listed = (/** @type {Assistant} */ one) => ({ ...one, isForbidden: !allows(team.assistants, one.host) });

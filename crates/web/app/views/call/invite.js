@@ -13,7 +13,10 @@ import { attempt, toast } from "../ui/toast.js";
 import { people } from "./roster.js";
 
 /** @param {string} key @param {string} user */
-export const ringPath = (key, user) => `${channelApi(key)}/call/rings/${encodeURIComponent(user)}`;
+export const ringPath = (
+  key,
+  user,
+) => /** @type {const} */ (`${channelApi(key)}/call/rings/${encodeURIComponent(user)}`);
 
 /** @param {string} key @param {string[]} users */
 async function ring(key, users) {

@@ -31,7 +31,7 @@ async function postLink(key) {
   const tab = open("", "_blank");
   try {
     const { message } = await request("POST", `${channelApi(key)}/call/link`);
-    if (!tab) return;
+    if (!tab || !message) return tab?.close();
     tab.opener = null;
     tab.location.href = message.text.slice(message.text.indexOf("https:"));
   } catch (error) {

@@ -24,7 +24,7 @@ const TITLE_CHARS_MAX = 80;
 const lists = new Table();
 
 /** @param {string} key */
-const pathOf = (key) => `${channelApi(key)}/bookmarks`;
+const pathOf = (key) => /** @type {const} */ (`${channelApi(key)}/bookmarks`);
 
 /** @param {string} key @param {string} changedAt */
 async function load(key, changedAt) {

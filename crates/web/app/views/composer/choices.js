@@ -23,7 +23,7 @@ import { commandChoices } from "./commands.js";
 import { MATCH, ranked } from "./rank.js";
 
 /** @import { Child } from "../../lib/dom.js" */
-/** @import { PeoplePage } from "../../store/people.js" */
+/** @import { FoundUsers } from "../../api/types.js" */
 /** @import { Token } from "./rank.js" */
 /** `text` replaces the typed name. @typedef {{ name: string, text: string, match: number, content: Child, onTake?: () => void }} Choice */
 
@@ -36,8 +36,8 @@ const memberships = new Table();
 
 /** @param {string} typed @param {string} channel @param {AbortSignal} signal */
 async function askForPeople(typed, channel, signal) {
-  const learn = (/** @type {PeoplePage} */ { users }) =>
-    users.forEach(({ handle, member }) => memberships.set(`${channel} ${handle}`, member));
+  const learn = (/** @type {FoundUsers} */ { users }) =>
+    users.forEach(({ handle, member }) => memberships.set(`${channel} ${handle}`, member ?? undefined));
   const page = await searchPeople({ q: typed, channel, limit: ASKED_MAX }, signal);
   learn(page);
   // Members come first, and may have pushed the exact handle off the page.

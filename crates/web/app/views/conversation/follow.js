@@ -9,7 +9,7 @@ import { attempt } from "../ui/toast.js";
 import { useWatch } from "../ui/watch.js";
 
 /** @param {string} thread */
-const pathOf = (thread) => `/v1/messages/${thread}/follow`;
+const pathOf = (thread) => /** @type {const} */ (`/v1/messages/${thread}/follow`);
 
 /** @param {string} thread @param {boolean} isOn */
 export const follow = (thread, isOn) => attempt(request(isOn ? "PUT" : "DELETE", pathOf(thread)));

@@ -30,8 +30,7 @@ async function requireUnchanged(shown, { signal, onChange }) {
   const answer = await ask("GET", `/v1/messages/${encodeURIComponent(shown.id)}`, { signal }).catch(() => null);
   signal.throwIfAborted();
 
-  /** @type {Message | undefined} */
-  const source = answer?.body.message;
+  const source = /** @type {Message | undefined} */ (answer?.body.message);
   if (!source) throw new ApiError(answer);
   if (source.deleted_at) throw new Error(t("The message was deleted."));
   if (isGrowing(source)) throw new Error(t("The message is still being written. Forward it when it is complete."));

@@ -17,7 +17,6 @@ import { mayAddPeople } from "../channels/rights.js";
 import { focusComposer } from "../composer/composer.js";
 import { attempt, toast } from "../ui/toast.js";
 /** @import { Message } from "../../api/types.js" */
-/** @import { PeoplePage } from "../../store/people.js" */
 
 /** @typedef {{ channel: string, thread?: string }} Place */
 
@@ -47,7 +46,6 @@ export function JoinOffer({ place }) {
 /** The mentioned people who have an account and are no members. @param {string} key @param {string} text */
 async function findAbsent(key, text) {
   const names = mentioned(text).filter((handle) => handle !== me()).join(",");
-  /** @type {PeoplePage | null} */
   const page = names ? await getOrNull(withQuery("/v1/directory/users", { names, channel: key })) : null;
   return (page?.users ?? []).filter((user) => user.member === false && !user.disabled).map(({ handle }) => handle);
 }

@@ -27,7 +27,7 @@ export async function copyFiles(files, channel, { copies, signal, onFile }) {
     }
 
     onFile(ids.length + 1);
-    const options = { key: copy.key, body: { channel }, signal, patienceMs: COPY_MS };
+    const options = { key: copy.key, body: { channel }, signal, timeoutMs: COPY_MS };
     const answer = await ask("POST", `${contentPath(id)}/copies`, options).catch(() => null);
     signal.throwIfAborted();
     if (answer?.body.code === "aborted") copy.key = newKey();

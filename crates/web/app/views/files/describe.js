@@ -78,10 +78,10 @@ export function fit(image, box) {
 }
 
 /** @param {string} id */
-export const contentPath = (id) => `/v1/files/${id}`;
+export const contentPath = (id) => /** @type {const} */ (`/v1/files/${id}`);
 
 /** The gateway answers with the image itself if it has no thumbnail. @param {string} id */
-export const thumbnailPath = (id) => `${contentPath(id)}/thumbnail`;
+export const thumbnailPath = (id) => /** @type {const} */ (`${contentPath(id)}/thumbnail`);
 
 /** Browsers show this answer, and do not save it. @param {string} id */
 export const pdfPath = (id) => `${contentPath(id)}/pdf`;

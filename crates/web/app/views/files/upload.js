@@ -23,17 +23,17 @@ import { thumbnailPath } from "./describe.js";
 /** @typedef {{ signal: AbortSignal, onProgress: (share: number) => void }} Watch */
 
 /**
- * One try. The status is 0 without an answer. It ends after `patienceMs` without progress, or when the page changes the
+ * One try. The status is 0 without an answer. It ends after `timeoutMs` without progress, or when the page changes the
  * machine. `fetch` would tell no progress.
- * @param {string} path @param {File} file @param {string} key @param {Watch & { patienceMs: number }} watch
+ * @param {string} path @param {File} file @param {string} key @param {Watch & { timeoutMs: number }} watch
  * @returns {Promise<Answer>}
  */
-function send(path, file, key, { signal, onProgress, patienceMs }) {
+function send(path, file, key, { signal, onProgress, timeoutMs }) {
   const request = new XMLHttpRequest();
   const origin = machine.peek();
   let movedAt = Date.now();
   const hasLeft = () => ![origin, ""].includes(machine.peek());
-  const timer = setInterval(() => (hasLeft() || Date.now() - movedAt > patienceMs) && request.abort(), 500);
+  const timer = setInterval(() => (hasLeft() || Date.now() - movedAt > timeoutMs) && request.abort(), 500);
   request.open("POST", origin + path);
   request.withCredentials = true;
   const headers = { ...userHeaders(), "Idempotency-Key": key, "Content-Type": file.type || "application/octet-stream" };
@@ -55,7 +55,7 @@ function send(path, file, key, { signal, onProgress, patienceMs }) {
 /** A browser may lose the refusal of a long body, so the page asks first. @param {File} file @param {AbortSignal} signal */
 async function checkSize(file, signal) {
   const limits = await get("/v1/limits", { signal }).catch(() => null);
-  if (!(file.size > limits?.file_bytes_max)) return;
+  if (!limits || file.size <= limits.file_bytes_max) return;
   const mib = Math.floor(limits.file_bytes_max / 2 ** 20 * 1_000) / 1_000;
   const size = showNumber(mib, { useGrouping: false });
   throw new Error(t("A file has at most {size} MiB. Compress it, or post a link.", { size }));
@@ -81,7 +81,7 @@ export async function upload(channel, file, watch) {
     await checkReadable(file);
     watch.signal.throwIfAborted();
     // A proxy may take the whole file before it passes it on, so each try waits longer.
-    const answer = await send(path, file, key, { ...watch, patienceMs: 3 * ANSWER_MS * failures });
+    const answer = await send(path, file, key, { ...watch, timeoutMs: 3 * ANSWER_MS * failures });
     if (answer.status === 201) return answer.body.file;
     if (answer.body.code === "aborted") key = keyAfter(key);
     // The file waits for the next sign-in.

@@ -26,14 +26,16 @@ import { eventOf, summary } from "./words.js";
 
 const POLL_MS = 2_000;
 /** A failover takes less. Without a quorum, only the technical details can be shown. */
-const PATIENCE_MS = 5_000;
+const TIMEOUT_MS = 5_000;
 const EVENTS_MAX = 6;
 
 /** @param {AbortSignal} signal @returns {Promise<Seen | null>} */
 async function look(signal) {
-  const ask = (/** @type {string} */ path) =>
-    askOverHttp("GET", path, { signal: AbortSignal.any([signal, AbortSignal.timeout(PATIENCE_MS)]) }).catch(() => null);
-  const [machines, changes] = await Promise.all([ask("/v1/machines"), ask("/v1/cluster/changes?limit=30")]);
+  const options = { signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]) };
+  const [machines, changes] = await Promise.all([
+    askOverHttp("GET", "/v1/machines", options).catch(() => null),
+    askOverHttp("GET", "/v1/cluster/changes?limit=30", options).catch(() => null),
+  ]);
   if (machines?.status !== 200) return null;
   take(machines.body.problems);
   return { list: machines.body, changes: changes?.body.changes ?? [] };

@@ -52,7 +52,7 @@ function OpenRow({ alert }) {
 
 /** They name the list's revision, so a later alert rings on. @param {ReturnType<typeof useAlerts>} list @param {string} team */
 function allButtons({ total = 0, firing = 0, revision }, team) {
-  const send = (/** @type {string} */ verb) =>
+  const send = (/** @type {"acknowledge" | "resolve"} */ verb) =>
     answerAll(withQuery(`/v1/open-alerts/${verb}`, { revision, team, page: "true" }));
   const resolve = async () => {
     const title = plural(total, "Resolve {count} alert?", "Resolve {count} alerts?");

@@ -10,6 +10,7 @@ import { confirmed } from "../ui/dialog.js";
 import { Loading } from "../ui/loading.js";
 import { openMenu } from "../ui/menu.js";
 import { More, usePages } from "../ui/pages.js";
+/** @import { KnownPath } from "../../api/routes.js" */
 /** @import { Shift } from "../../api/types.js" */
 /** @import { Child, Props } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
@@ -87,9 +88,9 @@ function Select({ chosen, select, options }) {
 
 export const loadingNote = () => h(Loading, {});
 
-/** Reads one answer, and keeps it during a reload. @template T @param {string} path */
+/** Reads one answer, and keeps it during a reload. @template {string} Path @param {KnownPath<"GET", Path>} path */
 export function useAnswer(path) {
-  const list = usePages(path, async (_, signal) => ({ items: [/** @type {T} */ (await get(path, { signal }))] }));
+  const list = usePages(path, async (_, signal) => ({ items: [await get(path, { signal })] }));
   return { answer: list.items.at(0), reload: list.reload, note: h(More, { list }) };
 }
 

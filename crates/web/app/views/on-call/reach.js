@@ -116,7 +116,6 @@ function CalendarLink() {
 }
 
 export function Reach() {
-  /** @type {ReturnType<typeof useAnswer<RingSetup>>} */
   const { answer: setup, reload, note } = useAnswer(SETUP_API);
   useWatch(({ type }) => type === "rings_changed", reload, { onFocus: true });
   if (!setup) return note;

@@ -45,13 +45,13 @@ const about = (ring) =>
 /** Key it by the token. @param {{ route: Route }} props */
 export function RingLink({ route: { hash } }) {
   const [outcome, setOutcome] = useState(/** @type {RingOutcome | null} */ (null));
-  const path = `/v1/rings/${encodeURIComponent(hash) || "-"}`;
+  const path = /** @type {const} */ (`/v1/rings/${encodeURIComponent(hash) || "-"}`);
   const send = () => request("POST", path).then(setOutcome);
 
   // The button must also work if this read fails or hangs.
   const read = usePages(
     path,
-    async (_, signal) => ({ items: [/** @type {RingPreview} */ (await get(path, { signal }))] }),
+    async (_, signal) => ({ items: [await get(path, { signal })] }),
   );
   const ring = read.items.at(0);
   const count = ring?.count ?? 1;

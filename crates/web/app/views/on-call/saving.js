@@ -14,7 +14,7 @@ import { coverOf } from "./shifts.js";
 export const saveStates = new Table();
 
 /** @param {OnCallTeam} team */
-export const teamApi = ({ team }) => `/v1/on-call/teams/${encodeURIComponent(team)}`;
+export const teamApi = ({ team }) => /** @type {const} */ (`/v1/on-call/teams/${encodeURIComponent(team)}`);
 
 /**
  * A request replaces a whole rotation or policy. So each change waits for the one before, and builds on its result.

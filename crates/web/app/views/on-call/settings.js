@@ -13,7 +13,6 @@ import { Setting } from "../ui/setting.js";
 import { attempt, toast } from "../ui/toast.js";
 import { button, mayRemove, said, useAnswer } from "./parts.js";
 import { Teams } from "./teams.js";
-/** @import { RingSettings } from "../../api/types.js" */
 /** @import { Child, Props } from "../../lib/dom.js" */
 
 const SETTINGS_API = "/v1/on-call/settings";
@@ -70,7 +69,6 @@ const serversForm = (servers, save) =>
   });
 
 function Services() {
-  /** @type {ReturnType<typeof useAnswer<RingSettings>>} */
   const { answer, reload, note } = useAnswer(SETTINGS_API);
   const [secret, setSecret] = useState("");
   if (!answer) return note;

@@ -10,6 +10,8 @@ import { Field, Form, Secret } from "../ui/form.js";
 import { button, selectField } from "./parts.js";
 /** @import { AlertSource } from "../../api/types.js" */
 
+/** @typedef {`/v1/on-call/teams/${string}/sources`} SourcesPath */
+
 /** @type {Record<string, string>} */
 export const SOURCE_KINDS = {
   alertmanager: t("Alertmanager"),
@@ -84,7 +86,7 @@ export const showInstructions = ({ name, kind, url, key }, isScript = false) =>
 
 /**
  * Without a source, it adds one.
- * @param {{ path: string, title: string, isHeartbeat: boolean, source?: AlertSource }} options @param {() => unknown} reload
+ * @param {{ path: SourcesPath, title: string, isHeartbeat: boolean, source?: AlertSource }} options @param {() => unknown} reload
  */
 export const openSourceForm = ({ path, title, isHeartbeat, source }, reload) =>
   openDialog({ title, class: "narrow" }, (close) => {
@@ -98,12 +100,12 @@ export const openSourceForm = ({ path, title, isHeartbeat, source }, reload) =>
       // Sending an unchanged period would postpone the heartbeat's deadline.
       const period = isHeartbeat && Number(every_s) !== source?.every_s ? Number(every_s) : undefined;
       const body = { name: name.trim() || usualName, every_s: period };
-      const answer =
-        await (source ? request("PATCH", `${path}/${source.id}`, body) : request("POST", path, { ...body, kind }));
+      if (source) await request("PATCH", `${path}/${source.id}`, body);
+      const created = source ? null : await request("POST", path, { ...body, kind });
 
       close();
       reload();
-      if (!source) showInstructions(answer, isScript);
+      if (created) showInstructions(created, isScript);
     };
     return h(
       Form,

@@ -13,11 +13,12 @@ import { useWatch } from "../ui/watch.js";
 import { actionsButton, addButton, mayRemove, said, teamSection, useAnswer } from "./parts.js";
 import { teamApi } from "./saving.js";
 import { openSourceForm, showInstructions, showPeriod, SOURCE_KINDS } from "./source-dialogs.js";
+/** @import { SourcesPath } from "./source-dialogs.js" */
 /** @import { AlertSource, OnCallTeam } from "../../api/types.js" */
 
 const PAUSES_S = [3_600, 28_800, 604_800];
 
-/** @param {string} path @param {AlertSource} source */
+/** @param {SourcesPath} path @param {AlertSource} source */
 async function replaceSecret(path, { id, name }) {
   const text = t("The old secret stops working at once. Enter the new one in the sender.");
   if (!await confirmed({ title: name, text, action: t("Replace the secret"), danger: true, isCautious: true })) return;
@@ -28,7 +29,7 @@ async function replaceSecret(path, { id, name }) {
   if (renewed) showInstructions(renewed);
 }
 
-/** @param {string} path @param {AlertSource} source */
+/** @param {SourcesPath} path @param {AlertSource} source */
 async function remove(path, { id, name }) {
   if (await mayRemove(name, t("It can no longer send alerts. Its open alerts stay open."))) {
     await request("DELETE", `${path}/${id}`);
@@ -64,7 +65,7 @@ function ringItems({ kind, only_high, paused_until }, save) {
   ];
 }
 
-/** @param {{ source: AlertSource, path: string, mayEdit: boolean, reload: () => unknown }} props */
+/** @param {{ source: AlertSource, path: SourcesPath, mayEdit: boolean, reload: () => unknown }} props */
 function Row({ source, path, mayEdit, reload }) {
   const { name, kind, every_s, error } = source;
   const isHeartbeat = kind === "heartbeat";
@@ -120,9 +121,8 @@ const SECTIONS = [
 
 /** @param {{ team: OnCallTeam }} props */
 export function Sources({ team }) {
-  const path = `${teamApi(team)}/sources`;
+  const path = /** @type {const} */ (`${teamApi(team)}/sources`);
   const mayEdit = team.may_edit;
-  /** @type {ReturnType<typeof useAnswer<{ sources: AlertSource[] }>>} */
   const { answer, reload, note } = useAnswer(path);
   // A source's request causes no event, and the person who connects it waits for the first one.
   useWatch(({ type }) => type === "on_call_changed", reload, { onFocus: true, polls: mayEdit });

@@ -17,7 +17,7 @@ import { remindOfDevice } from "./notices.js";
 import { button, said, useAnswer, verdict } from "./parts.js";
 import { isOver } from "./shifts.js";
 import { isTestRinging, openTest, ringAgain, secondsToAnswer, TEST_API, TEST_S, testableTeams } from "./testing.js";
-/** @import { AlertTest, AlertTestAnswer, OnCallTeam } from "../../api/types.js" */
+/** @import { AlertTestAnswer, OnCallTeam } from "../../api/types.js" */
 
 const COLUMNS = [t("Person"), t("Team"), t("Time to acknowledge"), t("How"), t("Next on call")];
 
@@ -123,7 +123,6 @@ function figures(people) {
 }
 
 export function TestResult() {
-  /** @type {ReturnType<typeof useAnswer<AlertTest>>} */
   const { answer, reload, note } = useAnswer(TEST_API);
   useWatch(({ type }) => type === "rings_changed", reload, { polls: true });
   if (!answer) return note;

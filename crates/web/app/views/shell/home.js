@@ -18,7 +18,6 @@ const keptName = () => `last:${me()}`;
 /** A newcomer begins in #general. Without that channel, the list of channels offers to create one. */
 async function firstPlace() {
   if (isGuest()) return "/inbox";
-  /** @type {import("../../store/channels.js").ChannelPage | null} */
   const page = await getOrNull("/v1/channels?limit=100");
   if (page?.channels.length === 0 && isAdmin() && !session.peek()?.team) return "/setup";
   const general = page?.channels.find(({ name }) => name === "general") ??
