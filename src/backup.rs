@@ -21,7 +21,7 @@ use zstd::zstd_safe::{CParameter, ParamSwitch};
 
 /// The title line, without the format version.
 const TITLE: &[u8] = b"LOCKSTEP BACKUP ";
-/// The title line, with the format version. Format 2 adds the pieces of files.
+/// The title line, with the format version. Format 2 adds the chunks of files.
 const FIRST_LINE: &[u8] = b"LOCKSTEP BACKUP 2\n";
 /// Releases up to 0.3.0 wrote this line. Their records are those of format 2.
 const FIRST_LINE_OF_FORMAT_1: &[u8] = b"LOCKSTEP BACKUP 1\n";

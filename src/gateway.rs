@@ -17,6 +17,9 @@ use lockstep_gateway::endpoint::{Route, Site};
 use lockstep_gateway::headers::fresh_key;
 use lockstep_gateway::languages::Languages;
 use lockstep_gateway::limits::request::ClientLimits;
+use lockstep_gateway::maintenance::chores;
+use lockstep_gateway::maintenance::dns::TeamName;
+use lockstep_gateway::maintenance::file_limits::OwnFileLimits;
 use lockstep_gateway::media::{self, addresses::CallPort};
 use lockstep_gateway::server::listener as client_server;
 use lockstep_gateway::server::listener::ClientServer;
@@ -25,9 +28,6 @@ use lockstep_gateway::service::ClientService;
 use lockstep_gateway::service::exposure::{Exposure, turn_accounts_on};
 use lockstep_gateway::service::tokens::SessionLimits;
 use lockstep_gateway::state::{ChannelPolicy, ClientApi, Options};
-use lockstep_gateway::upkeep::chores;
-use lockstep_gateway::upkeep::dns::TeamName;
-use lockstep_gateway::upkeep::file_limits::OwnFileLimits;
 use lockstep_jobs::certificate;
 use lockstep_net::acceptor::Server;
 use lockstep_net::acceptor::tls::{Plain, Tls};
@@ -326,7 +326,7 @@ async fn check_accounts(service: ClientService, exposure: Exposure, is_exposed: 
         tokio::time::sleep(RETRY).await;
     }
     service.learn_access().await;
-    if is_exposed && !service.is_closed() {
+    if is_exposed && !service.has_accounts() {
         log::warn!(
             "the cluster is open: everybody whom this gateway serves can read, and post under any name. \
              Add an admin with `lockstep user add`, and close the cluster with `lockstep auth on`"

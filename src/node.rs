@@ -149,8 +149,8 @@ pub async fn start(plan: NodePlan) -> Result<Running, String> {
     let (stop, stopping) = watch::channel(false);
     let (on_thread, mut threads) = mpsc::unbounded_channel();
     let api = PeerApi::new(&key, node.clone(), stopping, &data_dir);
-    let (peers, upkeep) = (api.connections.clone(), api.upkeep.clone());
-    upkeep.needs_tls.store(exposure::is_unprotected(&key, listen), Ordering::Relaxed);
+    let (peers, maintenance) = (api.connections.clone(), api.maintenance.clone());
+    maintenance.needs_tls.store(exposure::is_unprotected(&key, listen), Ordering::Relaxed);
     let server = peer::serve(listener, api.clone(), move || {
         let _ = on_thread.send(Arbiter::current()); // Fails only if `start` has already ended.
     });
@@ -166,7 +166,7 @@ pub async fn start(plan: NodePlan) -> Result<Running, String> {
     arbiters.work.spawn_fn(move || drop(api.keeper()));
     bulk.spawn(remember_nodes(started.clone(), known_nodes));
     bulk.spawn(started.clone().raise_old_version(data_dir.clone(), own::before_upgrade));
-    let source = NodeSource { node: started.clone(), data_dir, envelopes, peers, upkeep };
+    let source = NodeSource { node: started.clone(), data_dir, envelopes, peers, maintenance };
     Ok(Running { node: started, source, server, stop, removed, arbiters: vec![vital, bulk] })
 }
 

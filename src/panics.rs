@@ -1,7 +1,7 @@
-//! A panic outside of a wall ends the whole process. Otherwise it would end only one task or actor, and the rest would go on.
+//! A panic outside of every boundary ends the whole process. Otherwise it would end only one task or actor, and the rest would go on.
 
 use crate::node::EXIT_HALTED;
-use lockstep_protocol::walls::{self, Wall};
+use lockstep_protocol::panic_boundaries::{self, PanicBoundary};
 use std::ffi::OsString;
 use std::fmt::Debug;
 use std::sync::LazyLock;
@@ -11,13 +11,13 @@ const INDEX_THREADS: [&str; 2] = ["merge_thread_", "thrd-tantivy-index"];
 
 /// For a node or a gateway, which the process manager restarts.
 pub fn halt_on_panic() {
-    walls::raise(planter);
+    panic_boundaries::raise(planter);
 
     let report = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |info| {
         report(info);
-        if let Some(wall) = catching_wall() {
-            return lockstep_actors::panics::record(wall);
+        if let Some(boundary) = catching_boundary() {
+            return lockstep_actors::panics::record(boundary);
         }
 
         // Not through the logger, which may be off, or may be the code that failed.
@@ -27,10 +27,14 @@ pub fn halt_on_panic() {
     }));
 }
 
-fn catching_wall() -> Option<Wall> {
+fn catching_boundary() -> Option<PanicBoundary> {
     let thread = std::thread::current();
     let name = thread.name().unwrap_or_default();
-    if INDEX_THREADS.iter().any(|prefix| name.starts_with(prefix)) { Some(Wall::Index) } else { walls::current() }
+    if INDEX_THREADS.iter().any(|prefix| name.starts_with(prefix)) {
+        Some(PanicBoundary::Index)
+    } else {
+        panic_boundaries::current()
+    }
 }
 
 /// A test writes a place, a blank, and a part of the subject into the file.
@@ -53,7 +57,7 @@ pub fn abort_on_panic() {
 
 /// For a command that reproduces a node's panic on this thread, and catches it. Other threads keep their hook.
 pub fn unwind_on_this_thread() {
-    walls::raise(planter);
+    panic_boundaries::raise(planter);
 
     let thread = std::thread::current().id();
     let others = std::panic::take_hook();

@@ -42,8 +42,8 @@ use fjall::{CompressionType, Database, Guard, Keyspace, PersistMode, Readable, S
 use journal_space::JournalSpace;
 use lockstep_chat::table::stamps::{SLOTS, Stamps};
 use lockstep_chat::{CopyName, changes};
+use lockstep_protocol::panic_boundaries::halting;
 use lockstep_protocol::storage::kv::{Direction, KeyRange, Kv, ReadKv, Table, TableError, Visit, WriteBatch};
-use lockstep_protocol::walls::halting;
 use mark::Mark;
 use reserve::Reserve;
 use rows::{ChangedRows, Rows};
@@ -375,7 +375,7 @@ fn is_worker_busy(database: &Database, tables: &Tables) -> bool {
     database.active_compactions() > 0 || tables.all().any(|keyspace| keyspace.sealed_memtable_count() > 0)
 }
 
-/// Starts the thread that releases the reserve piece by piece while the worker writes tables to a full disk.
+/// Starts the thread that releases the reserve chunk by chunk while the worker writes tables to a full disk.
 fn keep_space_for_tables(
     reserve: &Arc<Reserve>,
     database: &Database,

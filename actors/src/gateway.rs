@@ -21,7 +21,7 @@ pub use requests::*;
 
 use crate::files::{FileAnswer, FileRequest};
 use actix::{Actor, Addr, Context, Handler, Message, ResponseFuture};
-use actix_rt::time::{Instant, sleep, sleep_until, timeout};
+use actix_rt::time::{self, Instant, sleep, sleep_until};
 use feed::FeedSource;
 use follow::{Follow, Target};
 use futures_util::FutureExt;
@@ -207,7 +207,7 @@ impl Shared {
             let known = self.follow.borrow().view_number();
             let is_foreign = self.follow.borrow().is_foreign(&node);
             let asked = if is_foreign { self.port.leading_as_stranger(&node) } else { self.port.leading(&node, known) };
-            match timeout(PROBE_TIMEOUT, asked).await {
+            match time::timeout(PROBE_TIMEOUT, asked).await {
                 Ok(Ok(leading)) => self.on_leading(&node, &leading),
                 Ok(Err(_)) => self.update(|follow| follow.on_leading(&node, &Leading::default())),
                 Err(_) => {} // A slow node may be alive. Another probe will find a new primary.
@@ -215,7 +215,7 @@ impl Shared {
             if target.borrow_and_update().is_some() {
                 rounds = 0;
                 // Probes again after the pause, or when the primary is lost.
-                let _ = timeout(self.config.refresh, target.wait_for(Option::is_none)).await;
+                let _ = time::timeout(self.config.refresh, target.wait_for(Option::is_none)).await;
             } else {
                 rounds += 1;
                 sleep(self.jitter(backoff(rounds))).await;
@@ -372,9 +372,9 @@ impl Shared {
         silent.into_iter().zip(answers).for_each(|(node, answer)| *node = answer);
     }
 
-    async fn reports(self: &Rc<Self>, of: Vec<(Address, Option<Voter>)>, patience: Duration) -> Vec<NodeAnswer> {
+    async fn reports(self: &Rc<Self>, of: Vec<(Address, Option<Voter>)>, timeout: Duration) -> Vec<NodeAnswer> {
         let ask = |(address, voter)| async move {
-            let report = timeout(patience, self.port.report(&address)).await.unwrap_or(Err(Unanswered::Lost));
+            let report = time::timeout(timeout, self.port.report(&address)).await.unwrap_or(Err(Unanswered::Lost));
             let voter = report.as_ref().ok().map(|report| report.me.voter.clone()).or(voter);
             NodeAnswer { address, voter, report: report.map_err(|failed| failed.to_string()) }
         };
@@ -388,7 +388,7 @@ impl Shared {
     async fn feed(self: Rc<Self>, consumer: Consumer, after: Option<Position>, wait: Duration) -> Option<Feed> {
         let node = self.feed_source.borrow_mut().node(&self.follow.borrow())?;
         assert!(self.follow.borrow().nodes().contains(&node), "events come only from a known data node");
-        let answered = timeout(wait + FEED_TIMEOUT, self.port.feed(&node, &consumer, after, wait)).await;
+        let answered = time::timeout(wait + FEED_TIMEOUT, self.port.feed(&node, &consumer, after, wait)).await;
         let feed = answered.ok().and_then(Result::ok).filter(|feed| *feed != Feed::Behind);
         match feed {
             Some(_) => self.feed_source.borrow_mut().on_success(),
@@ -418,7 +418,7 @@ impl Shared {
         let mut target = self.target.subscribe();
         let primary = target.borrow().clone()?;
         tokio::select! {
-            answer = timeout(SIGNAL_WAIT + PROBE_TIMEOUT, ask(&*self.port, &primary.address)) => answer.ok()?.ok(),
+            answer = time::timeout(SIGNAL_WAIT + PROBE_TIMEOUT, ask(&*self.port, &primary.address)) => answer.ok()?.ok(),
             () = deposed(&mut target, &primary) => None,
         }
     }
@@ -427,12 +427,12 @@ impl Shared {
     async fn view_changes(self: Rc<Self>, limit: usize) -> Option<Vec<Change>> {
         let primary = self.target.borrow().as_ref().map(|target| target.address.clone());
         if let Some(primary) = primary
-            && let Ok(Ok(changes)) = timeout(PROBE_TIMEOUT, self.port.view_changes(&primary, limit)).await
+            && let Ok(Ok(changes)) = time::timeout(PROBE_TIMEOUT, self.port.view_changes(&primary, limit)).await
         {
             return Some(changes);
         }
         let nodes: Vec<Address> = self.follow.borrow().nodes().iter().cloned().collect();
-        let asked = nodes.iter().map(|node| timeout(PROBE_TIMEOUT, self.port.view_changes(node, limit)));
+        let asked = nodes.iter().map(|node| time::timeout(PROBE_TIMEOUT, self.port.view_changes(node, limit)));
         let answered = join_all(asked).await.into_iter().filter_map(|answered| answered.ok()?.ok());
         answered.max_by_key(|changes| changes.last().map(|last| (last.view, last.stats.is_some())))
     }
@@ -527,7 +527,7 @@ impl GatewayHandle for Gateway {
         self.ask(|shared| std::future::ready(shared.replicas())).map(Option::unwrap_or_default).boxed()
     }
 
-    /// The request ends with its caller. Otherwise pieces would pile up for a node whose disk hangs.
+    /// The request ends with its caller. Otherwise chunks would pile up for a node whose disk hangs.
     fn ask_for_file(&self, to: Option<Address>, request: FileRequest) -> BoxFuture<'static, Option<FileAnswer>> {
         self.ask_while_wanted(move |shared| shared.ask_for_file(to, request)).map(Option::flatten).boxed()
     }
@@ -660,7 +660,7 @@ mod tests {
                 certificates: Vec::new(),
                 speaks: 9,
                 cluster_version: 8,
-                upkeep: None,
+                maintenance: None,
             };
             std::future::ready(Ok(report)).boxed_local()
         }

@@ -39,4 +39,4 @@ pub mod wall_clock;
 
 pub use node::{Arbiters, Node, NodeConfig, Opened, open};
 
-use lockstep_protocol::walls::lock;
+use lockstep_protocol::panic_boundaries::lock;

@@ -49,7 +49,7 @@ use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 use tokio::sync::oneshot;
 use tokio::task::{JoinHandle, spawn_blocking};
-use tokio::time::{Instant, sleep, timeout, timeout_at};
+use tokio::time::{self, Instant, sleep, timeout_at};
 
 /// The timeout of a client's request at a node. Longer than any gateway waits, so it only prevents leaks.
 const CLIENT_REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
@@ -203,9 +203,9 @@ impl Opened {
         if !actors.into_iter().all(|actor| (actor.start)(executor.clone())) {
             executor.halt("a thread ended before its actor started");
         }
-        arbiters.bulk.spawn(tell_of_index(storage.index_lags(), Arc::downgrade(&executor)));
+        arbiters.bulk.spawn(report_index(storage.index_lags(), Arc::downgrade(&executor)));
         let told = executor.clone();
-        let on_change = move |disk_level| told.tell(Note::DiskLevel { disk_level });
+        let on_change = move |disk_level| told.notify(Note::DiskLevel { disk_level });
         let start_eraser = |_| Eraser::start(storage.clone(), config.data_dir.clone(), executor.me.incarnation);
         let eraser = Arc::new(Mutex::new(executor.me.voter.node().map(start_eraser).transpose()?));
         storage.guard_disk(config.data_dir, config.budgets.reserve_bytes, on_change);
@@ -214,12 +214,12 @@ impl Opened {
     }
 }
 
-async fn tell_of_index(mut lags: tokio::sync::watch::Receiver<bool>, executor: std::sync::Weak<Executor>) {
+async fn report_index(mut lags: tokio::sync::watch::Receiver<bool>, executor: std::sync::Weak<Executor>) {
     while lags.changed().await.is_ok()
         && let Some(executor) = executor.upgrade()
     {
         let on = *lags.borrow_and_update();
-        executor.tell(Note::IndexLags { on });
+        executor.notify(Note::IndexLags { on });
     }
 }
 
@@ -312,7 +312,7 @@ impl PendingRequests<'_> {
     }
 
     /// For each request: whether it is a write, and its answer if that came in time.
-    async fn answers(&mut self, patience: Duration) -> Vec<(bool, Option<Answer>)> {
+    async fn answers(&mut self, timeout: Duration) -> Vec<(bool, Option<Answer>)> {
         let mut answers = Vec::with_capacity(self.waiting.len());
         let all = async {
             while let Some((_, is_write, receiver)) = self.waiting.front_mut() {
@@ -320,7 +320,7 @@ impl PendingRequests<'_> {
                 self.waiting.pop_front();
             }
         };
-        let _ = timeout(patience, all).await; // Requests after a late one may have their answers.
+        let _ = time::timeout(timeout, all).await; // Requests after a late one may have their answers.
         answers.extend(self.waiting.iter_mut().map(|(_, is_write, receiver)| (*is_write, receiver.try_recv().ok())));
         answers
     }
@@ -485,8 +485,8 @@ impl Node {
     /// The caller adds the disk and the certificates. The status is empty if the machines do not answer in time.
     pub async fn report(&self) -> NodeReport {
         let silent = || NodeStatus { waiting_for: "its own actors".to_owned(), ..NodeStatus::default() };
-        let status = timeout(REPORT_TIMEOUT, self.status());
-        let changes = timeout(REPORT_TIMEOUT, self.view_changes(REPORT_CHANGES));
+        let status = time::timeout(REPORT_TIMEOUT, self.status());
+        let changes = time::timeout(REPORT_TIMEOUT, self.view_changes(REPORT_CHANGES));
         let (status, changes) = tokio::join!(status, changes);
         let cluster = self.executor.known().cluster;
         NodeReport {
@@ -499,14 +499,14 @@ impl Node {
             certificates: Vec::new(),
             speaks: NEWEST,
             cluster_version: self.version(),
-            upkeep: None,
+            maintenance: None,
         }
     }
 
     /// The last view changes that this node has applied, oldest first. A witness has none.
     pub async fn view_changes(&self, limit: usize) -> Vec<Change> {
         let read = self.storage.view_changes(limit.min(VIEWS_MAX));
-        timeout(STATUS_TIMEOUT, read).await.unwrap_or_default()
+        time::timeout(STATUS_TIMEOUT, read).await.unwrap_or_default()
     }
 
     /// The events after a position. Waits up to `wait` for new ones.
@@ -543,7 +543,7 @@ impl Node {
             return FreezeAnswer::NoStore;
         }
         let files = self.storage.files().pin(); // Before the snapshot, so that none of its files is deleted.
-        let in_time = timeout(wait.min(FREEZE_WAIT_MAX), self.storage.freeze(Some(at))).await;
+        let in_time = time::timeout(wait.min(FREEZE_WAIT_MAX), self.storage.freeze(Some(at))).await;
         let done = match in_time {
             Ok(done) => done,
             Err(_) => self.storage.freeze(None).await,
@@ -608,31 +608,31 @@ impl Node {
 
     /// The hash of the entry at an index, if the log has it.
     pub async fn chain_at(&self, at: Index) -> Option<Hash> {
-        timeout(STATUS_TIMEOUT, self.storage.chain_at(at)).await.ok().flatten()
+        time::timeout(STATUS_TIMEOUT, self.storage.chain_at(at)).await.ok().flatten()
     }
 
     /// hands over if this node is the primary and there are other replicas. Waits for the view of the next
-    /// primary, and then for the answers to all clients. Each wait ends after `patience`.
-    pub async fn hand_over(&self, patience: Duration) {
+    /// primary, and then for the answers to all clients. Each wait ends after `timeout`.
+    pub async fn hand_over(&self, timeout: Duration) {
         let observer = &self.executor.observer;
         if observer.view().is_some_and(|view| view.is_primary(self.me()) && view.replicas.len() > 1) {
             let handed_over = async {
                 // Repeated, because a primary forgets the request if it has just begun or its campaign fails.
                 loop {
-                    self.executor.tell(Note::HandOver { to: None });
-                    if timeout(HAND_OVER_REPEAT, observer.deposed(self.me())).await.is_ok() {
+                    self.executor.notify(Note::HandOver { to: None });
+                    if time::timeout(HAND_OVER_REPEAT, observer.deposed(self.me())).await.is_ok() {
                         return;
                     }
                 }
             };
-            if timeout(patience, handed_over).await.is_err() {
-                log::warn!("no replica took over within {} ms", patience.as_millis());
+            if time::timeout(timeout, handed_over).await.is_err() {
+                log::warn!("no replica took over within {} ms", timeout.as_millis());
             }
             self.executor.stop_sending();
         } else {
-            self.executor.tell(Note::HandOver { to: None }); // a secondary tells the primary that this is no crash.
+            self.executor.notify(Note::HandOver { to: None }); // a secondary tells the primary that this is no crash.
         }
-        let _ = timeout(patience, self.drained()).await;
+        let _ = time::timeout(timeout, self.drained()).await;
     }
 
     async fn drained(&self) {

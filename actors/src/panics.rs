@@ -1,23 +1,23 @@
-//! Counts the panics that the walls of this process have caught (`lockstep_protocol::walls`).
+//! Counts the panics that the panic boundaries of this process have caught (`lockstep_protocol::panic_boundaries`).
 
 use crate::wall_clock::now;
-use lockstep_protocol::walls::Wall;
+use lockstep_protocol::panic_boundaries::PanicBoundary;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 /// A panic is a problem for an hour. So one that repeats is told only once.
 const PROBLEM_US: u64 = 3_600_000_000;
 
-static COUNTS: [AtomicU64; Wall::NAMES.len()] = [const { AtomicU64::new(0) }; _];
+static COUNTS: [AtomicU64; PanicBoundary::NAMES.len()] = [const { AtomicU64::new(0) }; _];
 static LAST_AT_US: AtomicU64 = AtomicU64::new(0);
 
 /// Takes no lock, because the panic hook calls it.
-pub fn record(wall: Wall) {
-    COUNTS[wall as usize].fetch_add(1, Ordering::Relaxed);
+pub fn record(boundary: PanicBoundary) {
+    COUNTS[boundary as usize].fetch_add(1, Ordering::Relaxed);
     LAST_AT_US.store(now().0, Ordering::Relaxed);
 }
 
 pub fn counts() -> impl Iterator<Item = (&'static str, u64)> {
-    Wall::NAMES.into_iter().zip(COUNTS.iter().map(|count| count.load(Ordering::Relaxed)))
+    PanicBoundary::NAMES.into_iter().zip(COUNTS.iter().map(|count| count.load(Ordering::Relaxed)))
 }
 
 pub fn is_recent() -> bool {

@@ -199,8 +199,8 @@ fn r34_the_directory_of_an_old_release_has_the_bytes_of_each_file_beside_its_sto
         let Ok(Found::Manifests(manifests)) = query(&engine, &read) else { panic!("the manifests are readable") };
 
         assert_eq!(manifests.len(), count, "the files of release {release} are found");
-        for piece in manifests.iter().flat_map(Manifest::pieces) {
-            assert!(engine.files.read_copy(&piece).is_some(), "file {} has no intact copy", piece.copy);
+        for chunk in manifests.iter().flat_map(Manifest::chunks) {
+            assert!(engine.files.read_copy(&chunk).is_some(), "file {} has no intact copy", chunk.copy);
         }
     }
 }

@@ -113,12 +113,12 @@ fn put_store(tables: &Frozen, writer: &mut Writer) -> Result<Content, OwnBackupE
     Ok(content)
 }
 
-/// A missing or damaged piece ends its file, as in any other backup.
+/// A missing or damaged chunk ends its file, as in any other backup.
 fn put_file(files: &FileFolder, manifest: &Manifest, writer: &mut Writer) -> Result<(), BackupError> {
-    for piece in manifest.pieces() {
-        let Some(bytes) = files.read_copy(&piece) else { break };
-        let is_last = piece.number as usize + 1 == manifest.hashes.len();
-        writer.put(&Record::Piece(piece, Packed(bytes), is_last))?;
+    for chunk in manifest.chunks() {
+        let Some(bytes) = files.read_copy(&chunk) else { break };
+        let is_last = chunk.number as usize + 1 == manifest.hashes.len();
+        writer.put(&Record::Piece(chunk, Packed(bytes), is_last))?;
     }
     Ok(())
 }

@@ -8,12 +8,12 @@
 //! Not here: where the numbers come from (`sources.rs`), and their format (`page.rs`).
 
 use lockstep_actors::{gateway, metrics};
-use lockstep_gateway::upkeep::problems::Kind;
+use lockstep_gateway::maintenance::problems::Kind;
 use lockstep_peer::lanes::LANES;
 use lockstep_protocol::change::KINDS;
 use lockstep_protocol::disk_level::DiskLevel;
+use lockstep_protocol::panic_boundaries::PanicBoundary;
 use lockstep_protocol::tally;
-use lockstep_protocol::walls::Wall;
 use prometheus::proto::MetricType;
 
 /// The definition of one metric.
@@ -93,7 +93,7 @@ families! {
         FILES = GAUGE("process_open_fds", "Open files and sockets of the process");
         STARTED = GAUGE("process_start_time_seconds", "When the process began, in seconds since 1970");
         PANICS = COUNTER("lockstep_panics_total", "Pieces of work that a bug has ended, while the process went on") by [
-            label("wall", "the kind of work", &Wall::NAMES),
+            label("wall", "the kind of work", &PanicBoundary::NAMES),
         ];
         CERTIFICATE_END = GAUGE("lockstep_certificate_end_seconds", "When the certificate of a port ends, or its authority's if that is earlier, in seconds since 1970. Missing without TLS") by [
             label("port", "the port that shows the certificate", PORTS),

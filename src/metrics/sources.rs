@@ -18,17 +18,17 @@ use lockstep_gateway::endpoint::metrics::EndpointMetrics;
 use lockstep_gateway::events::Events;
 use lockstep_gateway::job::Job;
 use lockstep_gateway::limits::arrivals::Arrivals;
+use lockstep_gateway::maintenance::Watched;
+use lockstep_gateway::maintenance::problems::Kind;
 use lockstep_gateway::outgoing::Counts;
 use lockstep_gateway::signals::call_figures::Figures;
-use lockstep_gateway::upkeep::Watched;
-use lockstep_gateway::upkeep::problems::Kind;
 use lockstep_jobs::retention::RetentionJob;
 use lockstep_net::Connections;
 use lockstep_net::acceptor::WebPort;
 use lockstep_peer::certificates::Certificates;
 use lockstep_peer::disk::{DiskUsage, disk_usage};
 use lockstep_peer::lanes::{LANES, LaneMetrics};
-use lockstep_peer::upkeep::UpkeepRecord;
+use lockstep_peer::maintenance::MaintenanceRecord;
 use lockstep_protocol::change::KINDS;
 use lockstep_protocol::delay::NodeDelays;
 use lockstep_protocol::disk_level::DiskLevel;
@@ -48,7 +48,7 @@ pub struct NodeSource {
     pub envelopes: Arc<LaneMetrics>,
     /// Connections at its peer port.
     pub peers: Connections,
-    pub upkeep: Arc<UpkeepRecord>,
+    pub maintenance: Arc<MaintenanceRecord>,
 }
 
 #[derive(Clone)]
@@ -99,7 +99,7 @@ impl Sources {
             add_search_index(&mut page, &source.node);
             add_backlog(&mut page, &source.node);
             add_envelopes(&mut page, &source.envelopes);
-            let backup_at_s = source.upkeep.backup_at().map_or(0, |at| at.0 / 1_000_000);
+            let backup_at_s = source.maintenance.backup_at().map_or(0, |at| at.0 / 1_000_000);
             page.one(names::LAST_BACKUP, source.node.me().voter.node().map(|_| backup_at_s as f64));
         }
         if let Some(source) = &self.gateway {
@@ -117,7 +117,7 @@ impl Sources {
         page.one(names::CPU, process.cpu_seconds);
         page.one(names::FILES, process.open_files.map(|count| count as f64));
         page.one(names::STARTED, self.started_at);
-        page.each(names::PANICS, panics::counts().map(|(wall, count)| (vec![("wall", wall)], count as f64)));
+        page.each(names::PANICS, panics::counts().map(|(boundary, count)| (vec![("wall", boundary)], count as f64)));
 
         let peers = self.node.as_ref().map(|source| ("peers", &source.peers));
         let clients = self.gateway.as_ref().map(|source| ("clients", &source.clients));

@@ -7,7 +7,7 @@ mod paths;
 mod variables;
 
 use lockstep::settings::{BOUNDS, DEFAULT_TOML, Role, Settings, SettingsError};
-use lockstep_gateway::upkeep::file_limits::FileLimits;
+use lockstep_gateway::maintenance::file_limits::FileLimits;
 use lockstep_protocol::machine::{Limits, Timing};
 use std::path::{Path, PathBuf};
 

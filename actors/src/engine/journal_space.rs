@@ -4,7 +4,7 @@
 //! The engine does not tell where its journal ends, so the writes are counted here.
 
 use super::journal;
-use super::reserve::{PIECE_BYTES, Reserve};
+use super::reserve::{FILE_CHUNK_BYTES, Reserve};
 use lockstep_protocol::storage::kv::WriteBatch;
 use std::fs::File;
 use std::os::unix::fs::MetadataExt;
@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 const BATCH_BYTES: u64 = 26;
 const ITEM_BYTES: u64 = 21;
 /// Covers the engine's buffer, and the few small records that are not counted.
-const AHEAD_BYTES_MIN: u64 = PIECE_BYTES;
+const AHEAD_BYTES_MIN: u64 = FILE_CHUNK_BYTES;
 
 /// The size of a batch in the journal, from the size of each key with its value.
 pub(super) fn record_bytes(items: impl IntoIterator<Item = usize>) -> u64 {
@@ -60,7 +60,7 @@ impl JournalSpace {
         if self.end_bytes + AHEAD_BYTES_MIN > self.allocated_bytes
             && let Ok(file) = File::options().write(true).open(&self.path)
         {
-            let wanted_bytes = (self.end_bytes + AHEAD_BYTES_MIN + PIECE_BYTES).next_multiple_of(PIECE_BYTES);
+            let wanted_bytes = (self.end_bytes + AHEAD_BYTES_MIN + FILE_CHUNK_BYTES).next_multiple_of(FILE_CHUNK_BYTES);
             reserve.allocate(&file, self.allocated_bytes..wanted_bytes);
             self.allocated_bytes = wanted_bytes;
         }

@@ -2,8 +2,8 @@
 
 use super::rows::Rows;
 use super::{Freezer, Frozen};
+use lockstep_protocol::panic_boundaries::halting;
 use lockstep_protocol::storage::kv::{Direction, KeyRange, ReadKv, Table, TableError, Visit};
-use lockstep_protocol::walls::halting;
 
 pub struct Reader {
     freezer: Freezer,

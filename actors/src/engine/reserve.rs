@@ -1,7 +1,7 @@
-//! The reserve: disk space in a file without content, which the engine takes piece by piece on a full disk.
+//! The reserve: disk space in a file without content, which the engine takes chunk by chunk on a full disk.
 //!
 //! Free space belongs to whoever writes first, and a failed write of the engine ends the process (section 9). So a
-//! piece is released only at the moment when the engine needs it, and in one of two ways:
+//! chunk is released only at the moment when the engine needs it, and in one of two ways:
 //!
 //! - The journal gets its space before it is written (`allocate`). An allocation can be repeated, so this works however
 //!   fast another program writes.
@@ -26,7 +26,7 @@ use std::time::{Duration, Instant};
 /// The name of the reserve in a data directory.
 pub const RESERVE: &str = "RESERVE";
 /// The smallest amount that is released.
-pub(super) const PIECE_BYTES: u64 = 256 << 10;
+pub(super) const FILE_CHUNK_BYTES: u64 = 256 << 10;
 /// The free space that the worker gets while it writes tables. It lasts from one look at the disk to the next.
 const WORK_BYTES_MAX: u64 = 32 << 20;
 /// A busy worker renews its claim sooner than this.
@@ -101,9 +101,9 @@ impl Reserve {
         self.held_bytes.load(Ordering::Relaxed)
     }
 
-    /// A small reserve, such as that of a witness, must not go in one piece.
+    /// A small reserve, such as that of a witness, must not go in one chunk.
     fn work_bytes(&self) -> u64 {
-        (self.held_bytes() / 4).clamp(4 * PIECE_BYTES, WORK_BYTES_MAX)
+        (self.held_bytes() / 4).clamp(4 * FILE_CHUNK_BYTES, WORK_BYTES_MAX)
     }
 
     /// Whether the worker would have to take space from the reserve.
@@ -115,7 +115,7 @@ impl Reserve {
     /// once, because the worker may write them before the next call.
     pub(super) fn make_space(&self, table_bytes: u64) {
         if self.held_bytes() > 0 {
-            let bytes = self.work_bytes().max(table_bytes + 4 * PIECE_BYTES);
+            let bytes = self.work_bytes().max(table_bytes + 4 * FILE_CHUNK_BYTES);
             let mut claim = lock(&self.claim);
             claim.renew(bytes);
             self.release(bytes.saturating_sub(free_bytes(&self.directory)));
@@ -128,14 +128,14 @@ impl Reserve {
         let mut claim = lock(&self.claim);
         while !range.is_empty() && self.held_bytes() > 0 {
             // Small steps leave little to another program between a release and the allocation.
-            let step_bytes = (range.end - range.start).min(4 * PIECE_BYTES);
+            let step_bytes = (range.end - range.start).min(4 * FILE_CHUNK_BYTES);
             match fallocate(file, FallocateFlags::KEEP_SIZE, range.start, step_bytes) {
                 Ok(()) => range.start += step_bytes,
                 Err(Errno::INTR) => {}
                 Err(Errno::NOSPC) => {
                     claim.renew(self.work_bytes());
-                    // One more piece serves the file system's own records.
-                    if !self.release(step_bytes + PIECE_BYTES) {
+                    // One more chunk serves the file system's own records.
+                    if !self.release(step_bytes + FILE_CHUNK_BYTES) {
                         return;
                     }
                 }
@@ -153,7 +153,7 @@ impl Reserve {
         let before = reserve_bytes(&self.directory);
         // A file system with a journal gives freed blocks away only after a flush.
         let _ = self.change(|file| {
-            file.set_len(before.saturating_sub(bytes.next_multiple_of(PIECE_BYTES)))?;
+            file.set_len(before.saturating_sub(bytes.next_multiple_of(FILE_CHUNK_BYTES)))?;
             file.sync_all()
         });
         if before > 0 && self.held_bytes() == 0 {
@@ -180,8 +180,8 @@ impl Reserve {
     /// Grows or shrinks the reserve. It grows only into free space that the engine does not need.
     pub(crate) fn resize(&self, bytes: u64) -> io::Result<()> {
         let claim = lock(&self.claim);
-        let left_bytes = claim.bytes().max(4 * PIECE_BYTES);
-        let usable_bytes = free_bytes(&self.directory).saturating_sub(left_bytes) / PIECE_BYTES * PIECE_BYTES;
+        let left_bytes = claim.bytes().max(4 * FILE_CHUNK_BYTES);
+        let usable_bytes = free_bytes(&self.directory).saturating_sub(left_bytes) / FILE_CHUNK_BYTES * FILE_CHUNK_BYTES;
 
         let held_bytes = reserve_bytes(&self.directory);
         let bytes = bytes.min(held_bytes.saturating_add(usable_bytes));

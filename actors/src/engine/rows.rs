@@ -4,8 +4,8 @@
 //! A lookup in the engine asks up to a dozen tables. The storage thread and the reader each have their own cache.
 
 use lockstep_chat::{hot_list_of, is_hot_key};
+use lockstep_protocol::panic_boundaries;
 use lockstep_protocol::storage::kv::{KeyRange, Table, TableError};
-use lockstep_protocol::walls;
 use std::cell::{Cell, RefCell};
 use std::collections::HashMap;
 
@@ -75,7 +75,7 @@ impl Rows {
         read: impl FnOnce() -> Result<Value, TableError>,
     ) -> Result<Value, TableError> {
         let read = || {
-            walls::plant("engine", &format_args!("{}", key.escape_ascii()));
+            panic_boundaries::plant("engine", &format_args!("{}", key.escape_ascii()));
             read()
         };
         if !is_cached(table, key) {

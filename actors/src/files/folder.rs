@@ -1,12 +1,12 @@
 //! The folder with a data node's drafts and copies. All calls block.
 //!
-//! - A draft, `ID.part`, has any pieces at their offsets. It is believed only where a hash agrees.
-//! - A copy, `ID.DIGEST`, has all pieces. It gets its name only after a flush, and is never written again.
+//! - A draft, `ID.part`, has any chunks at their offsets. It is believed only where a hash agrees.
+//! - A copy, `ID.DIGEST`, has all chunks. It gets its name only after a flush, and is never written again.
 //! - A failed flush deletes the draft, because the kernel may still show bytes that the disk lacks (section 9).
 //!
 //! The caller keeps two tasks from changing one file at the same time.
 
-use lockstep_chat::{CopyName, FileId, Manifest, PIECE_BYTES, Piece};
+use lockstep_chat::{CopyName, FILE_CHUNK_BYTES, FileChunk, FileId, Manifest};
 use std::fs::{self, DirBuilder, File};
 use std::io::{self, ErrorKind, Read, Seek, SeekFrom};
 use std::os::unix::fs::{DirBuilderExt, FileExt, OpenOptionsExt};
@@ -17,13 +17,13 @@ use std::sync::atomic::{AtomicU64, Ordering};
 /// The folder's name in a data directory.
 pub const FOLDER: &str = "files";
 pub(super) const DRAFT_SUFFIX: &str = ".part";
-/// A draft is flushed after this many pieces. One large flush at the end would stall the flushes of the log.
-const PIECES_PER_FLUSH: u32 = 4;
+/// A draft is flushed after this many chunks. One large flush at the end would stall the flushes of the log.
+const CHUNKS_PER_FLUSH: u32 = 4;
 
 #[derive(Debug)]
 pub struct FileFolder {
     pub(super) path: PathBuf,
-    /// The size at the last sweep, plus the pieces since.
+    /// The size at the last sweep, plus the chunks since.
     pub(super) bytes: AtomicU64,
     pins: Arc<()>,
 }
@@ -43,17 +43,17 @@ pub(super) fn if_found<T>(result: io::Result<T>) -> io::Result<Option<T>> {
 }
 
 fn offset_of(number: u32) -> u64 {
-    u64::from(number) * u64::from(PIECE_BYTES)
+    u64::from(number) * u64::from(FILE_CHUNK_BYTES)
 }
 
-/// A read error counts as damage, so that another node's bytes replace the piece.
-fn read_checked(path: &Path, piece: &Piece) -> Option<Vec<u8>> {
+/// A read error counts as damage, so that another node's bytes replace the chunk.
+fn read_checked(path: &Path, chunk: &FileChunk) -> Option<Vec<u8>> {
     let mut file = File::open(path).ok()?;
-    let offset = file.seek(SeekFrom::Start(offset_of(piece.number))).ok()?;
-    let length = file.metadata().ok()?.len().saturating_sub(offset).min(PIECE_BYTES.into());
+    let offset = file.seek(SeekFrom::Start(offset_of(chunk.number))).ok()?;
+    let length = file.metadata().ok()?.len().saturating_sub(offset).min(FILE_CHUNK_BYTES.into());
     let mut bytes = Vec::with_capacity(usize::try_from(length).ok()?);
     file.take(length).read_to_end(&mut bytes).ok()?;
-    piece.matches(&bytes).then_some(bytes)
+    chunk.matches(&bytes).then_some(bytes)
 }
 
 impl FileFolder {
@@ -95,17 +95,17 @@ impl FileFolder {
         self.copy_path(name).is_file()
     }
 
-    pub fn read_copy(&self, piece: &Piece) -> Option<Vec<u8>> {
-        read_checked(&self.copy_path(&piece.copy), piece)
+    pub fn read_copy(&self, chunk: &FileChunk) -> Option<Vec<u8>> {
+        read_checked(&self.copy_path(&chunk.copy), chunk)
     }
 
-    pub fn read_draft(&self, piece: &Piece) -> Option<Vec<u8>> {
-        read_checked(&self.draft_path(piece.copy.id), piece)
+    pub fn read_draft(&self, chunk: &FileChunk) -> Option<Vec<u8>> {
+        read_checked(&self.draft_path(chunk.copy.id), chunk)
     }
 
-    /// The piece from the copy or the draft. Either may become the other meanwhile.
-    pub fn read(&self, piece: &Piece) -> Option<Vec<u8>> {
-        self.read_copy(piece).or_else(|| self.read_draft(piece)).or_else(|| self.read_copy(piece))
+    /// The chunk from the copy or the draft. Either may become the other meanwhile.
+    pub fn read(&self, chunk: &FileChunk) -> Option<Vec<u8>> {
+        self.read_copy(chunk).or_else(|| self.read_draft(chunk)).or_else(|| self.read_copy(chunk))
     }
 
     fn open_draft(&self, id: FileId) -> io::Result<File> {
@@ -119,7 +119,7 @@ impl FileFolder {
 
     pub fn write(&self, id: FileId, number: u32, bytes: &[u8]) -> io::Result<()> {
         let draft = self.open_draft(id)?;
-        let must_flush = number % PIECES_PER_FLUSH == PIECES_PER_FLUSH - 1;
+        let must_flush = number % CHUNKS_PER_FLUSH == CHUNKS_PER_FLUSH - 1;
         self.bytes.fetch_add(bytes.len() as u64, Ordering::Relaxed);
         draft.write_all_at(bytes, offset_of(number))?;
         if must_flush { draft.sync_data().inspect_err(|_| self.discard_draft(id)) } else { Ok(()) }
@@ -129,7 +129,7 @@ impl FileFolder {
         let _ = fs::remove_file(self.draft_path(id)); // The sweep tries again.
     }
 
-    /// Cuts a draft that is longer than its file, because the hash of the last piece would never agree.
+    /// Cuts a draft that is longer than its file, because the hash of the last chunk would never agree.
     pub fn trim_draft(&self, manifest: &Manifest) -> io::Result<()> {
         let Some(draft) = if_found(File::options().write(true).open(self.draft_path(manifest.id)))? else {
             return Ok(());
@@ -137,7 +137,7 @@ impl FileFolder {
         if draft.metadata()?.len() > manifest.bytes.into() { draft.set_len(manifest.bytes.into()) } else { Ok(()) }
     }
 
-    /// Makes a draft the durable copy. The caller has checked all its pieces.
+    /// Makes a draft the durable copy. The caller has checked all its chunks.
     pub fn promote(&self, name: &CopyName) -> io::Result<()> {
         File::open(self.draft_path(name.id))?.sync_all().inspect_err(|_| self.discard_draft(name.id))?;
         self.rename_draft(name)?;
@@ -160,7 +160,7 @@ impl FileFolder {
         if_found(File::open(&self.path))?.map_or(Ok(()), |folder| Ok(rustix::fs::syncfs(folder)?))
     }
 
-    /// Makes a damaged copy a draft again. Its good pieces stay readable.
+    /// Makes a damaged copy a draft again. Its good chunks stay readable.
     pub fn demote(&self, name: &CopyName) -> io::Result<()> {
         fs::rename(self.copy_path(name), self.draft_path(name.id))
     }
@@ -171,23 +171,23 @@ pub(crate) mod tests {
     use super::*;
     use lockstep_chat::Timestamp;
 
-    /// A file of two and a half pieces, with a draft of all of them.
+    /// A file of two and a half chunks, with a draft of all of them.
     pub(crate) fn drafted(folder: &FileFolder, id: u64) -> (Manifest, Vec<u8>) {
-        let content = Vec::from_iter((0..PIECE_BYTES * 5 / 2).map(|at| (at % 251) as u8));
-        for (number, bytes) in (0..).zip(content.chunks(PIECE_BYTES as usize)) {
+        let content = Vec::from_iter((0..FILE_CHUNK_BYTES * 5 / 2).map(|at| (at % 251) as u8));
+        for (number, bytes) in (0..).zip(content.chunks(FILE_CHUNK_BYTES as usize)) {
             folder.write(FileId(Timestamp(id)), number, bytes).expect("written");
         }
         (Manifest::of(FileId(Timestamp(id)), &content), content)
     }
 
     #[test]
-    fn r34_a_damaged_piece_is_never_read_and_the_others_outlive_a_demotion() {
+    fn r34_a_damaged_chunk_is_never_read_and_the_others_outlive_a_demotion() {
         let directory = tempfile::tempdir().expect("a directory");
         let folder = FileFolder::open(directory.path()).expect("opens");
         let (manifest, content) = drafted(&folder, 7);
         assert!(!folder.has_copy(&manifest.name()));
         folder.promote(&manifest.name()).expect("promoted");
-        let read = || Vec::from_iter(manifest.pieces().map(|piece| folder.read(&piece)));
+        let read = || Vec::from_iter(manifest.chunks().map(|chunk| folder.read(&chunk)));
         assert!(read().into_iter().flatten().flatten().eq(content));
 
         let copy = File::options().write(true).open(folder.copy_path(&manifest.name())).expect("opens");

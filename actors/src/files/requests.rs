@@ -1,7 +1,7 @@
 //! The requests for the bytes of files, which gateways, operators and other data nodes send to a data node.
 
 use bytes::Bytes;
-use lockstep_chat::{FileId, Manifest, Piece};
+use lockstep_chat::{FileChunk, FileId, Manifest};
 use lockstep_protocol::ids::{Address, Incarnation};
 use serde::{Deserialize, Serialize};
 
@@ -10,19 +10,19 @@ use serde::{Deserialize, Serialize};
 pub enum FileRequest {
     /// Asks the primary which nodes must get an upload.
     Targets,
-    /// Writes a piece into the draft of a file.
+    /// Writes a chunk into the draft of a file.
     Put {
         id: FileId,
         number: u32,
         #[serde(skip)]
         bytes: Bytes,
     },
-    /// Makes the draft a durable copy. The node fetches missing pieces from `sources`.
+    /// Makes the draft a durable copy. The node fetches missing chunks from `sources`.
     Complete {
         manifest: Manifest,
         sources: Vec<Address>,
     },
-    Get(Piece),
+    Get(FileChunk),
 }
 
 /// Sent between processes: add new variants at the end.
@@ -34,7 +34,7 @@ pub enum FileAnswer {
     Holds(Incarnation),
     /// The bytes match the hash in the request.
     Piece(#[serde(skip)] Bytes),
-    /// This data directory lacks a piece, or its copy is damaged. `is_removed` says that its store has no such file.
+    /// This data directory lacks a chunk, or its copy is damaged. `is_removed` says that its store has no such file.
     Lacks {
         incarnation: Incarnation,
         is_removed: bool,

@@ -15,7 +15,7 @@ use std::os::unix::fs::MetadataExt;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-/// An upload that has sent nothing for this long has ended. A retry sends all pieces again anyway.
+/// An upload that has sent nothing for this long has ended. A retry sends all chunks again anyway.
 const DRAFT_IDLE_MAX: Duration = Duration::from_secs(600);
 
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -44,7 +44,7 @@ impl<K: ReadKv> Sweep<'_, K> {
         if let Some(id) = name.strip_suffix(DRAFT_SUFFIX).and_then(|id| Timestamp::parse(id).ok().map(FileId)) {
             let is_idle = metadata.modified()?.elapsed().is_ok_and(|idle| idle > DRAFT_IDLE_MAX);
             return match self.wanted.get(&id) {
-                // Without a copy, the draft may hold the last good pieces of a damaged file.
+                // Without a copy, the draft may hold the last good chunks of a damaged file.
                 Some((copy, _)) => Ok(self.folder.has_copy(copy)),
                 None => Ok(is_idle || self.is_removed(id)?),
             };

@@ -79,7 +79,7 @@ pub struct NodeReport {
     pub cluster_version: u16,
     /// Fetched with a separate request. `None` if that request failed.
     #[serde(skip)]
-    pub upkeep: Option<Upkeep>,
+    pub maintenance: Option<Maintenance>,
 }
 
 impl NodeReport {
@@ -91,7 +91,7 @@ impl NodeReport {
 
 /// Facts for operators that a node keeps beside the protocol.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Upkeep {
+pub struct Maintenance {
     /// When the last backup that this node heard of was made.
     pub backup_at: Option<Timestamp>,
     /// The process has a peer certificate, but still allows plain connections.
@@ -124,7 +124,7 @@ pub struct ProcessFacts {
     pub flush_us: u64,
     /// The node's wall clock. The median of the nodes' clocks decides when a timer is due.
     pub wall_clock: Option<Timestamp>,
-    /// A `Wall` (a panic boundary) has caught a panic within the last hour.
+    /// A panic boundary has caught a panic within the last hour.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub has_panicked: bool,
 }
@@ -140,7 +140,7 @@ pub struct GatewayContact {
     pub silent_ms: u64,
     /// The gateway has missed at least two probes.
     pub is_overdue: bool,
-    /// As in [`Upkeep`].
+    /// As in [`Maintenance`].
     pub is_tls_optional: bool,
     /// The people whose page is connected to the gateway.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -224,7 +224,7 @@ pub struct ClusterReport {
 impl ClusterReport {
     /// The last probe of each gateway, once for each data node that remembers it.
     pub fn gateway_contacts(&self) -> impl Iterator<Item = &GatewayContact> {
-        self.reports().flat_map(|report| &report.upkeep).flat_map(|upkeep| &upkeep.gateways)
+        self.reports().flat_map(|report| &report.maintenance).flat_map(|maintenance| &maintenance.gateways)
     }
 
     /// The report of the primary that serves in the latest view, if one answered.
@@ -270,7 +270,7 @@ impl ClusterReport {
     pub fn missing_gateways(&self) -> Vec<MissingGateway> {
         // Gateways probe the replicas of the view for certain.
         let is_replica = |report: &&NodeReport| self.view.as_ref().is_some_and(|view| view.lists_replica(&report.me));
-        let knows_probes = self.reports().filter(is_replica).any(|report| report.upkeep.is_some());
+        let knows_probes = self.reports().filter(is_replica).any(|report| report.maintenance.is_some());
         if !knows_probes {
             return Vec::new();
         }

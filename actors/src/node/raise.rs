@@ -74,7 +74,7 @@ impl Node {
         .await??;
 
         while self.version() < OLDEST_SERVED {
-            self.executor.tell(Note::Raise);
+            self.executor.notify(Note::Raise);
             sleep(REPEAT_INTERVAL).await;
         }
         Ok(true)

@@ -108,7 +108,7 @@ impl Executor {
         for effect in effects {
             match effect {
                 Effect::Send { to, message } => self.send(&to, message),
-                Effect::Tell(note) => self.tell(note),
+                Effect::Tell(note) => self.notify(note),
                 Effect::Storage(request) => (self.ask_storage)(request),
                 Effect::Answer { request, answer } => self.pending.answer(request, answer),
                 Effect::Watch(address) => self.outbox.watch(address),
@@ -138,7 +138,7 @@ impl Executor {
     }
 
     /// Sends a note to the node's machines.
-    pub fn tell(&self, note: Note) {
+    pub fn notify(&self, note: Note) {
         self.observer.hear(&note);
         let bootstraps =
             matches!(&note, Note::Learnt { view } if view.number == ViewNumber(1) && view.is_primary(&self.me));
@@ -258,7 +258,7 @@ pub(crate) mod tests {
         let view = crate::runtime::observe::tests::view(5, 3);
         let mut effects = Effects::default();
         effects.send(&Address::new("127.0.0.1:2"), PeerMessage::AskView);
-        effects.tell(Note::ViewChanged { view });
+        effects.notify(Note::ViewChanged { view });
         executor.perform(effects);
         let envelopes = probe.envelopes.lock().expect("no panic");
         assert_eq!((envelopes[0].view, envelopes[0].cluster), (ViewNumber(5), Some(ClusterId(9))));

@@ -4,10 +4,10 @@ use crate::engine::threads::Background;
 use crate::engine::{Freezer, Frozen};
 use lockstep_chat::{OldRule, ReadKv};
 use lockstep_index::IndexUpdater;
+use lockstep_protocol::panic_boundaries::{self, PanicBoundary, Panicked};
 use lockstep_protocol::storage::is_half_installed;
 use lockstep_protocol::storage::kv::TableError;
 use lockstep_protocol::store;
-use lockstep_protocol::walls::{self, Panicked, Wall};
 use std::io;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender};
 use std::time::{Duration, Instant};
@@ -39,17 +39,19 @@ pub fn start(
             let store = can_be_indexed(&frozen).then_some::<&dyn ReadKv>(&frozen);
 
             if let Some(reply) = request {
-                let erased = Wall::Index.catch(|| updater.erase(store)).unwrap_or_else(|Panicked| updater.erase(None));
+                let erased =
+                    PanicBoundary::Index.catch(|| updater.erase(store)).unwrap_or_else(|Panicked| updater.erase(None));
                 let _ = reply.send(erased); // The eraser may have stopped.
             }
 
             let step = || {
-                walls::plant("index", &());
+                panic_boundaries::plant("index", &());
                 let pause = updater.step(store, Instant::now());
                 (pause, store.map_or_else(|| is_half_installed(&frozen) == Ok(true), |store| updater.lags(store)))
             };
             let lags_now;
-            (pause, lags_now) = Wall::Index.catch(step).unwrap_or_else(|Panicked| (updater.begin_anew(), true));
+            (pause, lags_now) =
+                PanicBoundary::Index.catch(step).unwrap_or_else(|Panicked| (updater.begin_anew(), true));
 
             lags.send_if_modified(|lagged| std::mem::replace(lagged, lags_now) != lags_now);
         }

@@ -167,7 +167,7 @@ impl StorageHandle {
             let mut memo = if consumer == Consumer::Gateway { memo.try_lock().ok() } else { None };
             memo.iter_mut().for_each(|memo| memo.as_of = frozen.as_of);
             let kv = Assisted { store: &frozen, team_time: None, memo: memo.as_deref(), index: None };
-            store::within_wall(&kv, || feed::read_for(&kv, &consumer, after, bytes_max)).ok()
+            store::within_boundary(&kv, || feed::read_for(&kv, &consumer, after, bytes_max)).ok()
         };
         match tokio::task::spawn_blocking(read).await {
             Ok(Some(Ok(feed))) => feed,

@@ -5,8 +5,8 @@
 use crate::shifts::{gaps, is_silent};
 use lockstep_chat::{AlertSource, DeviceHealth, Responder, TeamView};
 use lockstep_gateway::json::Instant;
-use lockstep_gateway::upkeep::Stored;
-use lockstep_gateway::upkeep::problems::{Kind, Problem};
+use lockstep_gateway::maintenance::Stored;
+use lockstep_gateway::maintenance::problems::{Kind, Problem};
 use lockstep_protocol::ids::Timestamp;
 
 const NAMES_MAX: usize = 10;

@@ -15,7 +15,7 @@
 //! Each folder imports only those that are named before it. A feature's folder holds its records, `ops` and `reads`.
 //!
 //! 1. The base: [`types`], [`table`], [`request`].
-//! 2. People and places: [`accounts`], [`channels`], [`access`], [`team`], [`jobs`], [`vault`], [`timers`], [`push`], [`mail`],
+//! 2. People and places: [`accounts`], [`channels`], [`access`], [`team`], [`jobs`], [`metadata`], [`timers`], [`push`], [`mail`],
 //!    [`sign_in`], [`apps`], [`guests`], [`groups`], [`leavers`], [`provisioning`], [`passkeys`],
 //!    [`emoji`], [`assistants`], [`on_call`], [`bookmarks`], [`system_messages`].
 //! 3. The parts of a message: [`files`], [`reactions`], [`stars`], [`threads`], [`polls`].
@@ -61,6 +61,7 @@ pub mod leavers;
 pub mod lifecycle;
 pub mod mail;
 pub mod messages;
+pub mod metadata;
 pub mod moves;
 pub mod notifications;
 pub mod on_call;
@@ -92,7 +93,6 @@ pub mod threads;
 pub mod timers;
 pub mod types;
 pub mod unread;
-pub mod vault;
 
 // For other crates. The modules of this crate import each item from the module that defines it.
 pub use access::Authorizer;

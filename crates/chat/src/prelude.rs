@@ -17,7 +17,7 @@ pub use crate::calls::RunningCall;
 pub use crate::channels::attributes::*;
 pub use crate::channels::conversations::{ChannelChange, Conversation, DIRECT_MEMBERS_MAX, Details};
 pub use crate::code_hosts::{CardRevision, HostCard, HostDelivery};
-pub use crate::drafts::{Draft, DraftPlace};
+pub use crate::drafts::{Draft, DraftLocation};
 pub use crate::emoji::CustomEmoji;
 pub use crate::files::{FILE_BYTES_DEFAULT, FILES_MAX, PART_BYTES_MAX, SMALL_FILE_BYTES_MAX, THUMBNAIL_BYTES_MAX};
 pub use crate::groups::{Group, GroupOrigin, GroupRole, TEAM_GROUPS_MAX};
@@ -28,7 +28,7 @@ pub use crate::inbox::choices::Level;
 pub use crate::inbox::keywords::{KEYWORD_USERS_MAX, KEYWORDS_MAX};
 pub use crate::inbox::mentions::{Mentions, mentioned};
 pub use crate::inbox::rules::{Item, Reason};
-pub use crate::jobs::{Job, JobName, Lease, Progress, RECEIVERS_MAX, Receiver, Saved, Trouble, Waiting};
+pub use crate::jobs::{Job, JobName, LastError, Lease, Progress, RECEIVERS_MAX, Receiver, Saved, Waiting};
 pub use crate::later::plan::{ReminderPlan, Repeat, RepeatUnit};
 pub use crate::later::{Destination, Scheduled, Unsent};
 pub use crate::mail::addresses::EmailChange;
@@ -36,6 +36,7 @@ pub use crate::mail::invitees::Invitee;
 pub use crate::mail::links::{LinkKind, LinkMail, Nonce};
 pub use crate::messages::conditions::Once;
 pub use crate::messages::forwards::{NO_COMMENT, TextHash};
+pub use crate::metadata::{MetadataName, MetadataRecord};
 pub use crate::on_call::records::*;
 pub use crate::on_call::{
     AlertTask, AlertTimer, NTFY_SERVERS_MAX, ON_CALL_TEAMS_MAX, OVERRIDES_MAX, RING_DEVICES_MAX, ROTATION_PEOPLE_MAX,
@@ -71,7 +72,7 @@ pub use crate::types::calls::{CALL_PEOPLE_MAX, CallInvitation, CallNote, CallRef
 pub use crate::types::codes::Code;
 pub use crate::types::events::{ChannelEdit, PersonalList};
 pub use crate::types::ids::*;
-pub use crate::types::manifest::{CopyName, Manifest, PIECE_BYTES, Piece, PieceHash};
+pub use crate::types::manifest::{ChunkHash, CopyName, FILE_CHUNK_BYTES, FileChunk, Manifest};
 pub use crate::types::model::*;
 pub use crate::types::moves::{AudienceChange, MOVED_REPLIES_MAX, MoveRefusal};
 pub use crate::types::names::*;
@@ -84,5 +85,4 @@ pub use crate::types::polls::{NewPoll, POLL_OPTIONS_MAX, Poll, PollRefusal, Poll
 pub use crate::types::refusal::{ChannelUse, Kept, Refusal};
 pub use crate::types::sign_in::{PasswordUse, SignInRefusal};
 pub use crate::types::slack;
-pub use crate::vault::{VaultName, VaultRecord};
 pub use lockstep_text::fold;

@@ -106,7 +106,7 @@ impl<T> Call<T> {
     }
 
     /// The timeout for one try of an upload. It assumes at least 16 KiB/s.
-    pub(crate) fn patience(&self) -> Option<Duration> {
+    pub(crate) fn timeout(&self) -> Option<Duration> {
         let Some(Body::File(content)) = &self.body else { return None };
         Some(Duration::from_secs(60 + content.len() as u64 / 16_384))
     }

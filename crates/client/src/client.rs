@@ -3,9 +3,9 @@
 //! `tries.rs` decides about retries. `call.rs` and `methods.rs` define the calls.
 
 use crate::call::{Body, Call};
-use crate::connection::{Connection, Trouble};
+use crate::connection::{Connection, TransportError};
 use crate::request::Encoder;
-use crate::tries::{Next, Patience, RetryState, Try};
+use crate::tries::{Next, RetryState, Timeouts, Try};
 use crate::{Error, Gateway};
 use serde::de::DeserializeOwned;
 use std::io::ErrorKind;
@@ -36,8 +36,8 @@ pub struct Client {
     gateways: Arc<[Gateway]>,
     user: Option<String>,
     token: Option<String>,
-    patience: Patience,
-    answer_patience: Option<Duration>,
+    timeouts: Timeouts,
+    answer_timeout: Option<Duration>,
     ends_on_time: bool,
     notice: Option<Notice>,
     idle: Mutex<Vec<Connection>>,
@@ -58,8 +58,8 @@ impl Client {
             gateways: gateways.into(),
             user: None,
             token: None,
-            patience: Patience { whole: RETRY_TIMEOUT, unreachable: RETRY_TIMEOUT },
-            answer_patience: None,
+            timeouts: Timeouts { whole: RETRY_TIMEOUT, unreachable: RETRY_TIMEOUT },
+            answer_timeout: None,
             ends_on_time: false,
             notice: None,
             idle: Mutex::default(),
@@ -85,7 +85,7 @@ impl Client {
     /// Sets the timeout of a call, including retries. A gateway may take 20 s for one try.
     #[must_use]
     pub fn patient_for(self, whole: Duration) -> Self {
-        Self { patience: Patience { whole, unreachable: whole }, ..self }
+        Self { timeouts: Timeouts { whole, unreachable: whole }, ..self }
     }
 
     /// Also ends a try that is under way when the timeout of the call is over. Each try still gets a second. An upload
@@ -98,14 +98,14 @@ impl Client {
     /// Sets a shorter timeout for the case that no gateway accepts a connection.
     #[must_use]
     pub fn with_unreachable_timeout(mut self, unreachable: Duration) -> Self {
-        self.patience.unreachable = unreachable;
+        self.timeouts.unreachable = unreachable;
         self
     }
 
     /// Turns off retries, and sets the timeout for an answer.
     #[must_use]
-    pub fn asking_once(self, answer_patience: Duration) -> Self {
-        Self { answer_patience: Some(answer_patience), ..self.patient_for(Duration::ZERO) }
+    pub fn asking_once(self, answer_timeout: Duration) -> Self {
+        Self { answer_timeout: Some(answer_timeout), ..self.patient_for(Duration::ZERO) }
     }
 
     /// Calls `notice` before the first retry of each call.
@@ -115,8 +115,8 @@ impl Client {
     }
 
     /// The gateways, and how long one call may take.
-    pub(crate) fn gateways_and_patience(&self) -> (Arc<[Gateway]>, Patience) {
-        (self.gateways.clone(), self.patience)
+    pub(crate) fn gateways_and_timeouts(&self) -> (Arc<[Gateway]>, Timeouts) {
+        (self.gateways.clone(), self.timeouts)
     }
 
     /// Sends a call, and retries until it is answered or times out.
@@ -125,24 +125,26 @@ impl Client {
     /// Each variant of [`Error`] names the caller's next move.
     pub async fn ask<T: DeserializeOwned>(&self, call: &Call<T>) -> Result<T, Error> {
         let own_key = call.key.clone().map(|key| sendable("the idempotency key", key)).transpose()?;
-        let mut tries = RetryState::new(self.gateways.len(), self.patience, call.is_write(), own_key);
+        let mut tries = RetryState::new(self.gateways.len(), self.timeouts, call.is_write(), own_key);
         let begun = Instant::now();
         let mut was_told = false;
-        let mut connection = match call.patience() {
-            Some(patience) => Connection::new(self.gateways.clone(), 0).patient_for(patience),
+        let mut connection = match call.timeout() {
+            Some(timeout) => Connection::new(self.gateways.clone(), 0).patient_for(timeout),
             None => self.connection(),
         };
         loop {
             let gateway = &self.gateways[connection.place()];
             let trying = self.once(&mut connection, call, tries.key.as_deref());
-            let time_left = if call.patience().is_none() { self.time_left(begun) } else { None };
+            let time_left = if call.timeout().is_none() { self.time_left(begun) } else { None };
             let tried = match time_left {
-                Some(left) => timeout(left, trying).await.unwrap_or_else(|_| Try::unanswered(gateway, Trouble::Late)),
+                Some(left) => {
+                    timeout(left, trying).await.unwrap_or_else(|_| Try::unanswered(gateway, TransportError::Late))
+                }
                 None => trying.await,
             };
             let (pause, error) = match tries.on_try(tried, begun.elapsed()) {
                 Next::End(result) => {
-                    if call.patience().is_none() {
+                    if call.timeout().is_none() {
                         self.keep(connection);
                     }
                     return result;
@@ -159,7 +161,7 @@ impl Client {
 
     /// The time for the next try of a call, if this client limits it.
     fn time_left(&self, begun: Instant) -> Option<Duration> {
-        let whole = self.patience.whole;
+        let whole = self.timeouts.whole;
         (self.ends_on_time && !whole.is_zero()).then(|| whole.saturating_sub(begun.elapsed()).max(TRY_MIN))
     }
 
@@ -184,7 +186,7 @@ impl Client {
         };
         let answer = match connection.exchange(request).await {
             Ok(answer) => answer,
-            Err(trouble) => return Try::unanswered(gateway, trouble),
+            Err(error) => return Try::unanswered(gateway, error),
         };
         if !(200..300).contains(&answer.status) {
             return Try::refused(gateway, answer.status, answer.body, answer.retry_after_s);
@@ -201,8 +203,8 @@ impl Client {
     fn connection(&self) -> Connection {
         let idle = self.idle.lock().unwrap_or_else(PoisonError::into_inner).pop();
         let connection = idle.unwrap_or_else(|| Connection::new(self.gateways.clone(), 0));
-        match self.answer_patience {
-            Some(patience) => connection.patient_for(patience),
+        match self.answer_timeout {
+            Some(timeout) => connection.patient_for(timeout),
             None => connection,
         }
     }

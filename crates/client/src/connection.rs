@@ -11,7 +11,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 /// How long an answer may take: longer than a gateway holds a request.
-pub const ANSWER_PATIENCE: Duration = Duration::from_secs(20);
+pub const ANSWER_TIMEOUT: Duration = Duration::from_secs(20);
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// An answer, whatever its status.
@@ -29,7 +29,7 @@ pub struct Answer<'a> {
 
 /// Why there is no answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Trouble {
+pub enum TransportError {
     /// Nothing was sent.
     #[error("not connected")]
     NotSent,
@@ -51,20 +51,20 @@ pub struct Connection {
     stream: Option<Stream>,
     buffer: BytesMut,
     connects: u64,
-    patience: Duration,
+    timeout: Duration,
 }
 
 impl Connection {
     /// Connects at the first request, to the gateway at index `place`.
     pub fn new(gateways: Arc<[Gateway]>, place: usize) -> Self {
         let place = place % gateways.len().max(1);
-        Self { gateways, place, stream: None, buffer: BytesMut::new(), connects: 0, patience: ANSWER_PATIENCE }
+        Self { gateways, place, stream: None, buffer: BytesMut::new(), connects: 0, timeout: ANSWER_TIMEOUT }
     }
 
     /// Sets the timeout for an answer.
     #[must_use]
-    pub fn patient_for(mut self, patience: Duration) -> Self {
-        self.patience = patience;
+    pub fn patient_for(mut self, timeout: Duration) -> Self {
+        self.timeout = timeout;
         self
     }
 
@@ -87,11 +87,11 @@ impl Connection {
     /// Asks once. If the gateway accepts no connection, the next request goes to the next gateway.
     ///
     /// # Errors
-    /// When there is no answer; [`Trouble`] says whether the request was sent.
-    pub async fn ask(&mut self, request: &[u8]) -> Result<Answer<'_>, Trouble> {
+    /// When there is no answer; [`TransportError`] says whether the request was sent.
+    pub async fn ask(&mut self, request: &[u8]) -> Result<Answer<'_>, TransportError> {
         if self.reach().await.is_err() {
             self.go_on();
-            return Err(Trouble::NotSent);
+            return Err(TransportError::NotSent);
         }
         self.exchange(request).await
     }
@@ -116,12 +116,12 @@ impl Connection {
     /// Asks once, on the connection that is ready.
     ///
     /// # Errors
-    /// When there is no answer; [`Trouble`] says whether the request was sent.
-    pub async fn exchange(&mut self, request: &[u8]) -> Result<Answer<'_>, Trouble> {
-        let mut stream = self.stream.take().ok_or(Trouble::NotSent)?;
+    /// When there is no answer; [`TransportError`] says whether the request was sent.
+    pub async fn exchange(&mut self, request: &[u8]) -> Result<Answer<'_>, TransportError> {
+        let mut stream = self.stream.take().ok_or(TransportError::NotSent)?;
         self.buffer.clear();
-        let exchanged = tokio::time::timeout(self.patience, exchange(&mut stream, request, &mut self.buffer)).await;
-        let (head, body_bytes) = exchanged.unwrap_or(Err(Trouble::Late))?;
+        let exchanged = tokio::time::timeout(self.timeout, exchange(&mut stream, request, &mut self.buffer)).await;
+        let (head, body_bytes) = exchanged.unwrap_or(Err(TransportError::Late))?;
         if !head.closes {
             self.stream = Some(stream);
         }
@@ -131,18 +131,18 @@ impl Connection {
 }
 
 /// Sends the request, and reads until the head of the answer is in the buffer.
-pub(crate) async fn send(stream: &mut Stream, request: &[u8], buffer: &mut BytesMut) -> Result<Head, Trouble> {
-    stream.write_all(request).await.map_err(|_| Trouble::Lost)?;
+pub(crate) async fn send(stream: &mut Stream, request: &[u8], buffer: &mut BytesMut) -> Result<Head, TransportError> {
+    stream.write_all(request).await.map_err(|_| TransportError::Lost)?;
     loop {
         read_more(stream, buffer).await?;
-        if let Some(head) = parse(buffer).map_err(Trouble::Malformed)? {
+        if let Some(head) = parse(buffer).map_err(TransportError::Malformed)? {
             return Ok(head);
         }
     }
 }
 
 /// The head of the answer, and how many bytes of body follow it in the buffer.
-async fn exchange(stream: &mut Stream, request: &[u8], buffer: &mut BytesMut) -> Result<(Head, usize), Trouble> {
+async fn exchange(stream: &mut Stream, request: &[u8], buffer: &mut BytesMut) -> Result<(Head, usize), TransportError> {
     let head = send(stream, request, buffer).await?;
     let Some(body_bytes) = head.body_bytes else {
         return Ok((head, read_chunks(stream, buffer, head.head_bytes).await?));
@@ -153,23 +153,23 @@ async fn exchange(stream: &mut Stream, request: &[u8], buffer: &mut BytesMut) ->
         read_more(stream, buffer).await?;
     }
     if buffer.len() > whole {
-        return Err(Trouble::Malformed(Malformed("more than one answer")));
+        return Err(TransportError::Malformed(Malformed("more than one answer")));
     }
     Ok((head, body_bytes))
 }
 
-async fn read_chunks(stream: &mut Stream, buffer: &mut BytesMut, head_bytes: usize) -> Result<usize, Trouble> {
+async fn read_chunks(stream: &mut Stream, buffer: &mut BytesMut, head_bytes: usize) -> Result<usize, TransportError> {
     loop {
-        if let Some(length) = join_chunks(&mut buffer[head_bytes..]).map_err(Trouble::Malformed)? {
+        if let Some(length) = join_chunks(&mut buffer[head_bytes..]).map_err(TransportError::Malformed)? {
             return Ok(length);
         }
         read_more(stream, buffer).await?;
     }
 }
 
-pub(crate) async fn read_more(stream: &mut Stream, buffer: &mut BytesMut) -> Result<(), Trouble> {
+pub(crate) async fn read_more(stream: &mut Stream, buffer: &mut BytesMut) -> Result<(), TransportError> {
     match stream.read_buf(buffer).await {
-        Ok(0) | Err(_) => Err(Trouble::Lost),
+        Ok(0) | Err(_) => Err(TransportError::Lost),
         Ok(_) => Ok(()),
     }
 }
@@ -203,7 +203,7 @@ mod tests {
         Arc::from([at(address)])
     }
 
-    async fn ask(connection: &mut Connection) -> Result<(u16, String), Trouble> {
+    async fn ask(connection: &mut Connection) -> Result<(u16, String), TransportError> {
         let answer = connection.ask(b"GET / HTTP/1.1\r\n\r\n").await?;
         Ok((answer.status, String::from_utf8_lossy(answer.body).into_owned()))
     }
@@ -236,18 +236,18 @@ mod tests {
 
     #[tokio::test]
     async fn an_incomplete_or_malformed_answer_is_an_error() {
-        let malformed = |why| Err(Trouble::Malformed(Malformed(why)));
+        let malformed = |why| Err(TransportError::Malformed(Malformed(why)));
         let cases = [
-            ("", Err(Trouble::Lost)),
-            ("HTTP/1.1 200 OK\r\nContent-Le", Err(Trouble::Lost)),
-            ("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhello", Err(Trouble::Lost)),
+            ("", Err(TransportError::Lost)),
+            ("HTTP/1.1 200 OK\r\nContent-Le", Err(TransportError::Lost)),
+            ("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhello", Err(TransportError::Lost)),
             ("hello", malformed("no HTTP response")),
             ("HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\nhello", malformed("more than one answer")),
         ];
-        for (answer, trouble) in cases {
+        for (answer, error) in cases {
             let kept = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
             let mut connection = Connection::new(scripted(vec![vec![answer], vec![kept]]), 0);
-            assert_eq!(ask(&mut connection).await, trouble, "{answer:?}");
+            assert_eq!(ask(&mut connection).await, error, "{answer:?}");
             assert_eq!(ask(&mut connection).await, Ok((200, "ok".to_owned())), "the next one goes on a new connection");
         }
     }
@@ -257,7 +257,7 @@ mod tests {
         let nobody = TcpListener::bind("127.0.0.1:0").expect("a port").local_addr().expect("its address");
         let alive = scripted(vec![vec!["HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"]]);
         let mut connection = Connection::new(Arc::from([at(nobody), alive[0].clone()]), 0);
-        assert_eq!(ask(&mut connection).await, Err(Trouble::NotSent));
+        assert_eq!(ask(&mut connection).await, Err(TransportError::NotSent));
         assert_eq!(ask(&mut connection).await, Ok((200, "ok".to_owned())));
     }
 }

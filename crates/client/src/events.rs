@@ -5,12 +5,12 @@
 
 use crate::call::escaped;
 use crate::client::Client;
-use crate::connection::{Trouble, read_more, send};
+use crate::connection::{TransportError, read_more, send};
 use crate::message::{Channel, Message};
 use crate::request::Encoder;
 use crate::response::Malformed;
 use crate::stream::Stream;
-use crate::tries::{Next, Patience, RetryState, Try};
+use crate::tries::{Next, RetryState, Timeouts, Try};
 use crate::{Error, Gateway};
 use bytes::{Buf, BytesMut};
 use serde::Deserialize;
@@ -61,7 +61,7 @@ pub struct Events {
 #[derive(Clone)]
 struct Source {
     gateways: Arc<[Gateway]>,
-    patience: Patience,
+    timeouts: Timeouts,
     query: String,
     encoder: Encoder,
     place: usize,
@@ -85,9 +85,9 @@ impl Client {
     /// Follows these channels, or all. Begins after a position, or else now.
     pub fn follow(&self, channels: &[&str], after: Option<&str>) -> Events {
         let query = channels.iter().map(|channel| format!("channel={}&", escaped(channel))).collect();
-        let (gateways, patience) = self.gateways_and_patience();
+        let (gateways, timeouts) = self.gateways_and_timeouts();
         let position = after.map(str::to_owned);
-        let source = Source { gateways, patience, query, encoder: self.encoder(), place: 0, position };
+        let source = Source { gateways, timeouts, query, encoder: self.encoder(), place: 0, position };
         Events { source, connecting: Mutex::default(), open: None, waiting: VecDeque::new() }
     }
 }
@@ -180,7 +180,7 @@ impl Source {
     /// A stream from the next gateway that gives one.
     async fn connect(&mut self) -> Result<Open, Error> {
         let begun = Instant::now();
-        let mut tries = RetryState::new(self.gateways.len(), self.patience, false, None);
+        let mut tries = RetryState::new(self.gateways.len(), self.timeouts, false, None);
         loop {
             let tried = self.connect_once().await;
             match tries.on_try(tried, begun.elapsed()) {
@@ -207,15 +207,15 @@ impl Source {
                 Try::Done(Open { stream, chunks, text: BytesMut::new(), heard_at: Instant::now() })
             }
             Ok(Ok((status, retry_after_s, body))) => Try::refused(gateway, status, &body, retry_after_s),
-            Ok(Err(trouble)) => Try::unanswered(gateway, trouble),
-            Err(_) => Try::unanswered(gateway, Trouble::Late),
+            Ok(Err(error)) => Try::unanswered(gateway, error),
+            Err(_) => Try::unanswered(gateway, TransportError::Late),
         }
     }
 }
 
 /// Sends the request. Returns the status, `Retry-After`, and the body so far. The body of a refusal is read to its
 /// `Content-Length`.
-async fn answered(stream: &mut Stream, request: &[u8]) -> Result<(u16, Option<u64>, BytesMut), Trouble> {
+async fn answered(stream: &mut Stream, request: &[u8]) -> Result<(u16, Option<u64>, BytesMut), TransportError> {
     let mut buffer = BytesMut::new();
     let head = send(stream, request, &mut buffer).await?;
     buffer.advance(head.head_bytes);
@@ -227,9 +227,9 @@ async fn answered(stream: &mut Stream, request: &[u8]) -> Result<(u16, Option<u6
 
 impl Open {
     /// Waits for at least one complete chunk.
-    async fn read(&mut self) -> Result<(), Trouble> {
+    async fn read(&mut self) -> Result<(), TransportError> {
         // The first chunks may have arrived with the head.
-        while !self.unpack().map_err(Trouble::Malformed)? {
+        while !self.unpack().map_err(TransportError::Malformed)? {
             read_more(&mut self.stream, &mut self.chunks).await?;
         }
         Ok(())

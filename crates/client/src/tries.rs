@@ -3,7 +3,7 @@
 //! A write keeps its key through all tries, so it takes effect at most once. The answer 409 `aborted` means that the
 //! key never takes effect, so the next try uses a new key.
 
-use crate::connection::Trouble;
+use crate::connection::TransportError;
 use crate::{Error, Gateway, Problem, fresh_key};
 use std::time::Duration;
 
@@ -26,7 +26,7 @@ pub enum Try<T> {
     /// This gateway accepts no connection. Nothing was sent.
     Unreachable(String),
     /// A temporary failure. With `in_doubt`, a write may have taken effect.
-    Troubled {
+    Transient {
         why: String,
         in_doubt: bool,
         retry_after: Option<Duration>,
@@ -44,23 +44,23 @@ impl<T> Try<T> {
             500 | 502 | 504.. => true,
             _ => return Self::Refused(problem),
         };
-        Self::Troubled { why: problem.to_string(), in_doubt, retry_after: retry_after_s.map(Duration::from_secs) }
+        Self::Transient { why: problem.to_string(), in_doubt, retry_after: retry_after_s.map(Duration::from_secs) }
     }
 
     /// Classifies a try without an answer.
-    pub fn unanswered(gateway: &Gateway, trouble: Trouble) -> Self {
-        let why = format!("{gateway}: {trouble}");
-        match trouble {
-            Trouble::NotSent => Self::Unreachable(why),
-            Trouble::Lost | Trouble::Late => Self::Troubled { why, in_doubt: true, retry_after: None },
-            Trouble::Malformed(_) => Self::Unusable(why),
+    pub fn unanswered(gateway: &Gateway, error: TransportError) -> Self {
+        let why = format!("{gateway}: {error}");
+        match error {
+            TransportError::NotSent => Self::Unreachable(why),
+            TransportError::Lost | TransportError::Late => Self::Transient { why, in_doubt: true, retry_after: None },
+            TransportError::Malformed(_) => Self::Unusable(why),
         }
     }
 }
 
 /// The timeouts of a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Patience {
+pub struct Timeouts {
     /// For all tries together.
     pub whole: Duration,
     /// While no gateway accepts a connection.
@@ -77,7 +77,7 @@ pub enum Next<T> {
 /// The tries of one call so far.
 pub struct RetryState {
     gateways: usize,
-    patience: Patience,
+    timeouts: Timeouts,
     /// A write's key.
     pub key: Option<String>,
     /// Whether the caller chose the key.
@@ -92,10 +92,10 @@ pub struct RetryState {
 
 impl RetryState {
     /// A write without `own_key` gets a new key.
-    pub fn new(gateways: usize, patience: Patience, is_write: bool, own_key: Option<String>) -> Self {
+    pub fn new(gateways: usize, timeouts: Timeouts, is_write: bool, own_key: Option<String>) -> Self {
         let is_own_key = own_key.is_some();
         let key = own_key.or_else(|| is_write.then(fresh_key));
-        Self { gateways, patience, key, is_own_key, count: 0, unusable: 0, was_reached: false, in_doubt: false }
+        Self { gateways, timeouts, key, is_own_key, count: 0, unusable: 0, was_reached: false, in_doubt: false }
     }
 
     /// Handles the outcome of a try. `elapsed` counts from the start of the first try.
@@ -119,13 +119,13 @@ impl RetryState {
             Try::Unusable(why) => (self.unavailable(why), None),
             Try::Unreachable(why) if !self.was_reached => (Error::Unreachable(why), None),
             Try::Unreachable(why) => (self.unavailable(why), None),
-            Try::Troubled { why, in_doubt, retry_after } => {
+            Try::Transient { why, in_doubt, retry_after } => {
                 self.in_doubt |= in_doubt;
                 (self.unavailable(why), retry_after)
             }
         };
         let limit =
-            if self.was_reached { self.patience.whole } else { self.patience.unreachable.min(self.patience.whole) };
+            if self.was_reached { self.timeouts.whole } else { self.timeouts.unreachable.min(self.timeouts.whole) };
         let pause = self.pause(retry_after);
         if elapsed + pause > limit && self.were_all_asked(limit) {
             Next::End(Err(error))
@@ -159,8 +159,8 @@ mod tests {
     const SECOND: Duration = Duration::from_secs(1);
 
     fn tries(gateways: usize, own_key: Option<&str>) -> RetryState {
-        let patience = Patience { whole: SECOND * 30, unreachable: SECOND };
-        RetryState::new(gateways, patience, true, own_key.map(str::to_owned))
+        let timeouts = Timeouts { whole: SECOND * 30, unreachable: SECOND };
+        RetryState::new(gateways, timeouts, true, own_key.map(str::to_owned))
     }
 
     fn gateway() -> Gateway {
@@ -193,8 +193,8 @@ mod tests {
     fn s3_an_aborted_write_takes_a_new_key_and_any_other_try_keeps_it() {
         let mut tries = tries(1, None);
         let first = tries.key.clone();
-        for trouble in [answer(504, "outcome_unknown"), answer(503, "no_primary")] {
-            assert!(is_again(&tries.on_try(trouble, Duration::ZERO)));
+        for error in [answer(504, "outcome_unknown"), answer(503, "no_primary")] {
+            assert!(is_again(&tries.on_try(error, Duration::ZERO)));
             assert_eq!(tries.key, first);
         }
         assert!(is_again(&tries.on_try(answer(409, "aborted"), Duration::ZERO)));

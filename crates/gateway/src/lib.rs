@@ -3,7 +3,7 @@
 //! Not here: the protocols (`lockstep_api`, `lockstep_slack`, `lockstep_mcp`, `lockstep_alerts`), the jobs (`lockstep_jobs`),
 //! and pure parsers (`lockstep_parse`).
 //!
-//! An open cluster believes the name that a caller claims. A closed cluster requires a proof, such as a token.
+//! A cluster without accounts believes the name that a caller claims. A cluster with accounts requires a proof, such as a token.
 //! `Proof::Claimed` means no proof. With `Proof::Gateway`, the gateway vouches for the user, for example after a
 //! password check. `Proof::Operator` stands for a caller who knows the cluster's secret.
 //!
@@ -21,7 +21,7 @@
 //! | [`state`] | the state that all requests share |
 //! | [`single_sign_on`] | the provider's client, and the team's rules for its claims |
 //! | [`provisioning`] | people and groups from SCIM, LDAP and the provider's claim |
-//! | [`upkeep`] | the team's settings, its backups, its machines and their problems |
+//! | [`maintenance`] | the team's settings, its backups, its machines and their problems |
 //! | [`outgoing`] | the settings, keys and formats of pushes and mails |
 //! | [`languages`] | the texts of pushes and mails in each language |
 //! | [`events`] | the feed, and its subscribers |
@@ -31,7 +31,7 @@
 //! | [`auth`] | passwords, secrets, origins and proxies |
 //! | [`limits`] | all limits of clients |
 //! | [`headers`] | the caller's name and the idempotency key |
-//! | [`repeats`] | the turns of a repeating reminder |
+//! | [`repeats`] | the occurrences of a repeating reminder |
 //! | [`json`] | the JSON that answers and events share |
 //! | [`error`] | errors and their codes |
 
@@ -48,6 +48,7 @@ pub mod job;
 pub mod json;
 pub mod languages;
 pub mod limits;
+pub mod maintenance;
 pub mod media;
 pub mod outgoing;
 pub mod provisioning;
@@ -57,4 +58,3 @@ pub mod service;
 pub mod signals;
 pub mod single_sign_on;
 pub mod state;
-pub mod upkeep;

@@ -1,7 +1,7 @@
-//! The turns of a repeating reminder, on the calendar of its time zone.
+//! The occurrences of a repeating reminder, on the calendar of its time zone.
 //!
-//! Each turn is counted from the first, so a late or moved one shifts no other. A month without the first turn's day has
-//! its turn on its last day. A time that the clocks skip comes later by the length of the gap, and a double one comes once.
+//! Each occurrence is counted from the first, so a late or moved one shifts no other. A month without the first occurrence's day has
+//! its occurrence on its last day. A time that the clocks skip comes later by the length of the gap, and a double one comes once.
 
 use jiff::Span;
 use jiff::civil::{Date, DateTime, Time};
@@ -20,7 +20,7 @@ pub fn starting(first: Timestamp, unit: RepeatUnit, zone: Label) -> Option<Repea
     Some(Repeat { unit, interval: 1, weekdays, first, minute, zone })
 }
 
-/// The days with a turn, in the interval that has `today` and in the next one.
+/// The days with an occurrence, in the interval that has `today` and in the next one.
 fn days_around(repeat: &Repeat, first: Date, today: Date) -> Option<Vec<Date>> {
     let days = first.until(today).ok()?.get_days();
     let months = i32::from(today.year() - first.year()) * 12 + i32::from(today.month() - first.month());
@@ -43,15 +43,15 @@ fn days_around(repeat: &Repeat, first: Date, today: Date) -> Option<Vec<Date>> {
     }
 }
 
-/// The first turn that is later than `after`. `None` if the zone is unknown, or the rule has no turns.
+/// The first occurrence that is later than `after`. `None` if the zone is unknown, or the rule has no occurrences.
 pub fn next(repeat: &Repeat, after: Timestamp) -> Option<Timestamp> {
     let zone = TimeZone::get(repeat.zone.as_str()).ok()?;
     let time = Time::new((repeat.minute / 60).try_into().ok()?, (repeat.minute % 60).try_into().ok()?, 0, 0).ok()?;
     let first = local(&zone, repeat.first)?.date();
     let days = days_around(repeat, first, local(&zone, after)?.date())?;
 
-    let turn = |day: Date| u64::try_from(zone.to_timestamp(day.to_datetime(time)).ok()?.as_microsecond()).ok();
-    days.into_iter().filter(|day| *day >= first).filter_map(turn).map(Timestamp).find(|at| *at > after)
+    let occurrence = |day: Date| u64::try_from(zone.to_timestamp(day.to_datetime(time)).ok()?.as_microsecond()).ok();
+    days.into_iter().filter(|day| *day >= first).filter_map(occurrence).map(Timestamp).find(|at| *at > after)
 }
 
 #[cfg(test)]
@@ -68,29 +68,32 @@ mod tests {
     }
 
     #[track_caller]
-    fn assert_turns(repeat: &Repeat, expected: &[&str]) {
+    fn assert_occurrences(repeat: &Repeat, expected: &[&str]) {
         let mut last = repeat.first;
-        for turn in expected {
+        for occurrence in expected {
             last = next(repeat, last).expect("a turn");
-            assert_eq!(last, at(turn), "{turn}");
+            assert_eq!(last, at(occurrence), "{occurrence}");
         }
     }
 
     #[test]
-    fn turns_keep_their_local_time_and_day() {
-        assert_turns(&in_berlin(RepeatUnit::Day, "2027-03-27T01:30"), &["2027-03-28T01:30", "2027-03-29T00:30"]);
-        assert_turns(&in_berlin(RepeatUnit::Day, "2027-10-30T00:30"), &["2027-10-31T00:30", "2027-11-01T01:30"]);
-        assert_turns(&in_berlin(RepeatUnit::Week, "2027-01-03T23:30"), &["2027-01-10T23:30"]);
-        assert_turns(&in_berlin(RepeatUnit::Month, "2027-01-31T08:00"), &["2027-02-28T08:00", "2027-03-31T07:00"]);
+    fn occurrences_keep_their_local_time_and_day() {
+        assert_occurrences(&in_berlin(RepeatUnit::Day, "2027-03-27T01:30"), &["2027-03-28T01:30", "2027-03-29T00:30"]);
+        assert_occurrences(&in_berlin(RepeatUnit::Day, "2027-10-30T00:30"), &["2027-10-31T00:30", "2027-11-01T01:30"]);
+        assert_occurrences(&in_berlin(RepeatUnit::Week, "2027-01-03T23:30"), &["2027-01-10T23:30"]);
+        assert_occurrences(
+            &in_berlin(RepeatUnit::Month, "2027-01-31T08:00"),
+            &["2027-02-28T08:00", "2027-03-31T07:00"],
+        );
 
         let leap = Repeat { interval: 2, ..in_berlin(RepeatUnit::Year, "2028-02-29T08:00") };
-        assert_turns(&leap, &["2030-02-28T08:00", "2032-02-29T08:00"]);
+        assert_occurrences(&leap, &["2030-02-28T08:00", "2032-02-29T08:00"]);
     }
 
     #[test]
-    fn an_outage_or_a_moved_turn_shifts_no_week() {
+    fn an_outage_or_a_moved_occurrence_shifts_no_week() {
         let repeat = Repeat { interval: 2, weekdays: 0b1001, ..in_berlin(RepeatUnit::Week, "2027-01-07T08:00") };
-        assert_turns(&repeat, &["2027-01-18T08:00", "2027-01-21T08:00", "2027-02-01T08:00"]);
+        assert_occurrences(&repeat, &["2027-01-18T08:00", "2027-01-21T08:00", "2027-02-01T08:00"]);
 
         assert_eq!(next(&repeat, at("2027-02-09T12:00")), Some(at("2027-02-15T08:00")));
         assert_eq!(next(&repeat, at("2026-11-01T12:00")), Some(repeat.first));

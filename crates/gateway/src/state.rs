@@ -3,18 +3,20 @@
 use crate::auth::origins::Origins;
 use crate::auth::passwords::Passwords;
 use crate::auth::proxies::Proxies;
-use crate::auth::seals::{Sealed, Seals};
 use crate::auth::tickets::Tickets;
+use crate::auth::token_cipher::{EncryptedToken, TokenCipher};
 use crate::error::ApiError;
 use crate::events::Events;
 use crate::limits::arrivals::Arrivals;
-use crate::limits::cpu::{CpuBudget, CpuShare};
+use crate::limits::cpu::{CpuBudget, CpuQuota};
 use crate::limits::key::ClientKey;
 use crate::limits::memory::Memory;
 use crate::limits::quotas::Quotas;
 use crate::limits::rate::RequestRate;
 use crate::limits::request::ClientLimits;
 use crate::limits::table;
+use crate::maintenance::Watched;
+use crate::maintenance::file_limits::{GatewayFileLimits, OwnFileLimits};
 use crate::outgoing::Outgoing;
 use crate::service::ClientService;
 use crate::service::batcher::Batcher;
@@ -22,15 +24,13 @@ use crate::service::exposure::Exposure;
 use crate::service::tokens::SessionLimits;
 use crate::signals::Signals;
 use crate::signals::calls::Media;
-use crate::upkeep::Watched;
-use crate::upkeep::file_limits::{GatewayFileLimits, OwnFileLimits};
 use ipnet::IpNet;
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_chat::{TokenId, UserName};
 use lockstep_net::{Connections, Secrets};
 use lockstep_outgoing::openid::Traffic;
 use lockstep_outgoing::options::OutgoingOptions;
-use lockstep_protocol::walls::Wall;
+use lockstep_protocol::panic_boundaries::PanicBoundary;
 use std::pin::pin;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, OnceLock};
@@ -40,7 +40,7 @@ pub struct ClientApi {
     pub service: ClientService,
     pub limits: ClientLimits,
     pub stop_delay: Duration,
-    /// Whether the client port has closed for a stop. This is unrelated to a closed cluster.
+    /// Whether the client port has closed for a stop. This is unrelated to a cluster with accounts.
     pub is_port_closed: Arc<AtomicBool>,
     pub clients: Connections,
     pub gateway: Arc<dyn GatewayHandle>,
@@ -58,7 +58,7 @@ pub struct ClientApi {
     cpu: CpuBudget,
     pub proxies: Proxies,
     pub tickets: Tickets,
-    pub seals: Seals,
+    pub token_cipher: TokenCipher,
     /// The URL at which browsers reach this gateway. Links begin with it. With `https`, cookies are `Secure`.
     pub url: Arc<str>,
     /// The URL that leads to this machine alone.
@@ -129,7 +129,7 @@ impl ClientApi {
             memory: Memory::default(),
             cpu: CpuBudget::default(),
             tickets: Tickets::new(options.secrets.clone()),
-            seals: Seals::new(options.secrets.clone()),
+            token_cipher: TokenCipher::new(options.secrets.clone()),
             signals: Signals::default(),
             media: Media::default(),
             outgoing,
@@ -158,12 +158,12 @@ impl ClientApi {
 
     /// Counts a request, over HTTP or on a web socket. Fails if the client is over its rate.
     pub fn count_request(&self, client: ClientKey, now: Instant) -> Result<(), ApiError> {
-        if self.rates.is_on(self.service.is_closed()) { self.rates.count(client, now) } else { Ok(()) }
+        if self.rates.is_on(self.service.has_accounts()) { self.rates.count(client, now) } else { Ok(()) }
     }
 
     /// `None` if clients have no limit on their rate. They then have none on their time either.
     pub fn cpu(&self) -> Option<&CpuBudget> {
-        self.rates.is_on(self.service.is_closed()).then_some(&self.cpu)
+        self.rates.is_on(self.service.has_accounts()).then_some(&self.cpu)
     }
 
     /// Runs the task of a socket within its client's share of time. Needs an actix thread.
@@ -171,11 +171,11 @@ impl ClientApi {
         let share = self.share_of(client);
         // Pinned within the block, the task would take its memory twice.
         let mut task = Box::pin(task);
-        actix_rt::spawn(async move { Wall::Stream.around(pin!(share.run(task.as_mut()))).await });
+        actix_rt::spawn(async move { PanicBoundary::Stream.around(pin!(share.run(task.as_mut()))).await });
     }
 
-    pub fn share_of(&self, client: ClientKey) -> CpuShare {
-        CpuShare { budget: self.cpu().cloned(), client: client.whole() }
+    pub fn share_of(&self, client: ClientKey) -> CpuQuota {
+        CpuQuota { budget: self.cpu().cloned(), client: client.whole() }
     }
 
     /// Whether browsers reach this gateway with TLS, its own or a proxy's.
@@ -183,9 +183,9 @@ impl ClientApi {
         self.url.starts_with("https:")
     }
 
-    /// Also opens the seals that clients got before cluster version 13, which have the key of the cluster's secret.
-    pub async fn open_lasting<T: Sealed>(&self, seal: &str) -> Result<Option<T>, ApiError> {
-        if let Some(value) = self.seals.open(seal) {
+    /// Also opens the encrypted tokens that clients got before cluster version 13, which have the key of the cluster's secret.
+    pub async fn open_lasting<T: EncryptedToken>(&self, seal: &str) -> Result<Option<T>, ApiError> {
+        if let Some(value) = self.token_cipher.open(seal) {
             return Ok(Some(value));
         }
         Ok(self.service.open_lasting(seal).await?)

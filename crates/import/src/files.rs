@@ -18,7 +18,7 @@ const SMALL_BYTES: u64 = 1 << 30;
 const RATIO_MAX: u64 = 100;
 
 #[derive(Default)]
-enum Place {
+enum Container {
     Zip(Box<ZipArchive<BufReader<File>>>),
     #[default]
     Folder,
@@ -32,7 +32,7 @@ enum FileLocation {
 /// An archive, and its files.
 #[derive(Default)]
 pub struct Files {
-    place: Place,
+    place: Container,
     /// By normalized path. If several names give one path, `read` joins the files, and `bytes` takes the first.
     all: BTreeMap<String, Vec<FileLocation>>,
     /// The number of non-system files outside the export, plus 1 if the zip has duplicate names.
@@ -90,7 +90,7 @@ impl Files {
         let mut doubles = 0;
         let place = if path.is_dir() {
             list(path, "", &mut found).map_err(Unreadable::File)?;
-            Place::Folder
+            Container::Folder
         } else {
             let zip = ZipArchive::new(BufReader::new(File::open(path).map_err(Unreadable::File)?));
             let zip = zip.map_err(|error| other_format(path).unwrap_or(error.into()))?;
@@ -115,7 +115,7 @@ impl Files {
                 return Err(Unreadable::Bomb(unpacked >> 20));
             }
             doubles = usize::from(zip.has_duplicate_names());
-            Place::Zip(Box::new(zip))
+            Container::Zip(Box::new(zip))
         };
         found.retain(|(name, _)| !is_of_system(name));
         let mut files = Self { place, all: BTreeMap::new(), passed_over: doubles };
@@ -140,13 +140,13 @@ impl Files {
     /// Reads a file of any size.
     pub(crate) fn stream(&mut self, path: &str) -> Result<Box<dyn Read + '_>, Unreadable> {
         match (self.all.get(path).and_then(|all| all.first()), &mut self.place) {
-            (Some(FileLocation::Index(index)), Place::Zip(zip)) => {
+            (Some(FileLocation::Index(index)), Container::Zip(zip)) => {
                 let file = zip.by_index(*index)?;
                 let bytes_max = file.size().saturating_add(1);
                 Ok(Box::new(file.take(bytes_max)))
             }
             (Some(FileLocation::Path(path)), _) => Ok(Box::new(File::open(path).map_err(Unreadable::File)?)),
-            (Some(FileLocation::Index(_)), Place::Folder) | (None, _) => {
+            (Some(FileLocation::Index(_)), Container::Folder) | (None, _) => {
                 Err(Unreadable::File(ErrorKind::NotFound.into()))
             }
         }
@@ -180,9 +180,9 @@ impl Files {
     /// The unpacked size in bytes. None if there is no such file.
     pub fn size(&self, path: &str) -> Option<u64> {
         match (self.all.get(path)?.first()?, &self.place) {
-            (FileLocation::Index(index), Place::Zip(zip)) => Some(zip.by_index_data(*index).ok()?.size()),
+            (FileLocation::Index(index), Container::Zip(zip)) => Some(zip.by_index_data(*index).ok()?.size()),
             (FileLocation::Path(path), _) => Some(fs::metadata(path).ok()?.len()),
-            (FileLocation::Index(_), Place::Folder) => None,
+            (FileLocation::Index(_), Container::Folder) => None,
         }
     }
 
@@ -198,7 +198,7 @@ impl Files {
     }
 }
 
-impl Place {
+impl Container {
     fn read(&mut self, file: &FileLocation) -> Option<Vec<u8>> {
         match (file, self) {
             (FileLocation::Index(index), Self::Zip(zip)) => {

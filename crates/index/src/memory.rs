@@ -30,7 +30,7 @@ impl Summary {
 }
 
 #[derive(Clone)]
-enum Place {
+enum Location {
     Memory(Segment),
     /// Tantivy deletes no file of a segment while this value lives.
     Disk(tantivy::Segment),
@@ -39,21 +39,21 @@ enum Place {
 #[derive(Clone)]
 pub struct PlacedSegment {
     pub summary: Summary,
-    place: Place,
+    place: Location,
 }
 
 impl PlacedSegment {
     pub fn in_memory(&self) -> Option<&Segment> {
         match &self.place {
-            Place::Memory(segment) => Some(segment),
-            Place::Disk(_) => None,
+            Location::Memory(segment) => Some(segment),
+            Location::Disk(_) => None,
         }
     }
 
     pub fn load(&self) -> Result<Cow<'_, Segment>> {
         match &self.place {
-            Place::Memory(segment) => Ok(Cow::Borrowed(segment)),
-            Place::Disk(source) => Segment::open(source).map(Cow::Owned),
+            Location::Memory(segment) => Ok(Cow::Borrowed(segment)),
+            Location::Disk(source) => Segment::open(source).map(Cow::Owned),
         }
     }
 }
@@ -72,9 +72,9 @@ pub fn place(sources: Vec<tantivy::Segment>, known: &[PlacedSegment], budget_byt
     for (summary, source, loaded) in all {
         let place = if summary.bytes <= left_bytes {
             left_bytes -= summary.bytes;
-            Place::Memory(loaded.map_or_else(|| Segment::open(&source), |loaded| loaded.with_removals_of(&source))?)
+            Location::Memory(loaded.map_or_else(|| Segment::open(&source), |loaded| loaded.with_removals_of(&source))?)
         } else {
-            Place::Disk(source)
+            Location::Disk(source)
         };
         placed.push(PlacedSegment { summary, place });
     }

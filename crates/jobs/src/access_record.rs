@@ -7,12 +7,12 @@ use lockstep_actors::wall_clock::now;
 use lockstep_chat::restoring::AccessRecord;
 use lockstep_chat::{By, ReadAccessDigest};
 use lockstep_gateway::error::ServiceError;
-use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
+use lockstep_gateway::job::{Job, JobContext, JobError, Runner, Schedule, Status};
+use lockstep_gateway::maintenance::Stored;
+use lockstep_gateway::maintenance::backups::{Backups, RecordedAccess, seconds};
+use lockstep_gateway::maintenance::settings::{BackupPlan, TeamSettings};
 use lockstep_gateway::service::{ClientService, operator};
 use lockstep_gateway::state::ClientApi;
-use lockstep_gateway::upkeep::Stored;
-use lockstep_gateway::upkeep::backups::{Backups, RecordedAccess, seconds};
-use lockstep_gateway::upkeep::settings::{BackupPlan, TeamSettings};
 use lockstep_repository::{Catalog, Error, Repository};
 use std::time::{Duration, Instant};
 
@@ -53,15 +53,15 @@ impl Job for AccessRecordJob {
         Ok(self.owed.is_some())
     }
 
-    async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
+    async fn run(&mut self, context: &JobContext<'_>) -> Result<(), JobError> {
         let Some(Owed { plan, repository, catalog, access }) = self.owed.take() else { return Ok(()) };
-        let service = &turn.api.service;
+        let service = &context.api.service;
         let Some(record) = read_record(service, access).await? else { return Ok(()) };
 
         let written = repository.put_access(&catalog, &plan.key, seconds(access.at), record).await;
         written.map_err(|cause| JobError::Failed(format!("no access record reaches {}: {cause}", plan.place)))?;
 
-        service.change_vault(|backups: &mut Backups| backups.access = Some(access)).await?;
+        service.change_metadata(|backups: &mut Backups| backups.access = Some(access)).await?;
         self.looked_at = Some(Instant::now());
         Ok(())
     }
@@ -70,10 +70,10 @@ impl Job for AccessRecordJob {
 impl AccessRecordJob {
     async fn find_owed(&mut self, api: &ClientApi) -> Result<Option<Owed>, ServiceError> {
         let service = &api.service;
-        let settings: TeamSettings = service.read_vault().await?;
+        let settings: TeamSettings = service.read_metadata().await?;
         let Some(plan) = settings.backups.clone() else { return Ok(None) };
         let Some(cluster) = service.cluster_id().await else { return Ok(None) };
-        let backups: Backups = service.read_vault().await?;
+        let backups: Backups = service.read_metadata().await?;
         let is_time = backups.lacks_access_record() || self.looked_at.is_none_or(|at| at.elapsed() >= LOOK_INTERVAL);
         if !is_time || !backups.has_begun(&plan, cluster) || api.outgoing.policy.is_rehearsal() {
             return Ok(None);

@@ -1,19 +1,19 @@
 //! The nightly backup of `lockstep set backups`. A gateway claims it, and then works on a thread of its own.
 //!
-//! Not here: the rules of the claim (`lockstep_gateway::upkeep::backups`), and the copy, which `lockstep backup` shares.
+//! Not here: the rules of the claim (`lockstep_gateway::maintenance::backups`), and the copy, which `lockstep backup` shares.
 
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::Trouble;
+use lockstep_chat::LastError;
 use lockstep_gateway::error::ServiceError;
-use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn, until_stored};
+use lockstep_gateway::job::{Job, JobContext, JobError, Runner, Schedule, Status, until_stored};
+use lockstep_gateway::maintenance::Stored;
+use lockstep_gateway::maintenance::backups::Backups;
+use lockstep_gateway::maintenance::chores::BACKUP;
+use lockstep_gateway::maintenance::machines::live_gateways;
+use lockstep_gateway::maintenance::settings::{BackupPlan, TeamSettings};
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::state::ClientApi;
-use lockstep_gateway::upkeep::Stored;
-use lockstep_gateway::upkeep::backups::Backups;
-use lockstep_gateway::upkeep::chores::BACKUP;
-use lockstep_gateway::upkeep::machines::live_gateways;
-use lockstep_gateway::upkeep::settings::{BackupPlan, TeamSettings};
 use lockstep_protocol::ids::{ClusterId, Timestamp};
 use lockstep_repository::Catalog;
 use std::collections::BTreeSet;
@@ -58,7 +58,7 @@ impl Job for BackupJob {
         if stored.settings.backups.is_none() {
             return stored.chores.status(BACKUP); // `serve --backups` makes these.
         }
-        Status::with_trouble(!stored.is_rehearsal, stored.backups.problem.as_ref().map(|(_, trouble)| trouble))
+        Status::with_last_error(!stored.is_rehearsal, stored.backups.problem.as_ref().map(|(_, trouble)| trouble))
     }
 
     async fn is_due(&mut self, api: &ClientApi) -> Result<bool, ServiceError> {
@@ -70,9 +70,9 @@ impl Job for BackupJob {
         Ok(self.owed.is_some())
     }
 
-    async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
+    async fn run(&mut self, context: &JobContext<'_>) -> Result<(), JobError> {
         let Some(owed) = self.owed.take() else { return Ok(()) };
-        let Some(attempt) = self.claim(owed, &turn.api.service).await? else { return Ok(()) };
+        let Some(attempt) = self.claim(owed, &context.api.service).await? else { return Ok(()) };
 
         let made = attempt.on_own_thread(self.make.clone()).await;
         attempt.record(&made).await?;
@@ -90,10 +90,10 @@ impl BackupJob {
     }
 
     async fn find_owed(&self, service: &ClientService) -> Result<Option<Owed>, ServiceError> {
-        let Some(plan) = service.read_vault::<TeamSettings>().await?.backups else { return Ok(None) };
+        let Some(plan) = service.read_metadata::<TeamSettings>().await?.backups else { return Ok(None) };
         let Some(cluster) = service.cluster_id().await else { return Ok(None) };
 
-        let backups: Backups = service.read_vault().await?;
+        let backups: Backups = service.read_metadata().await?;
         if !backups.is_due(&plan, cluster, &self.gateway, now()) {
             return Ok(None);
         }
@@ -115,10 +115,10 @@ impl BackupJob {
             let is_mine = backups.is_due(&plan, cluster, gateway, now()) && backups.claim((gateway, id), &live, now());
             is_mine.then(|| (backups.catalog_for(&plan, cluster, id), backups.full_check > backups.served))
         };
-        let Some((catalog, checks_all)) = service.change_vault(take).await? else { return Ok(None) };
+        let Some((catalog, checks_all)) = service.change_metadata(take).await? else { return Ok(None) };
 
         // The claim may answer the request of a later change. The next run then claims again.
-        let is_current = service.read_vault::<TeamSettings>().await?.backups.as_ref() == Some(&plan);
+        let is_current = service.read_metadata::<TeamSettings>().await?.backups.as_ref() == Some(&plan);
         Ok(is_current.then(|| Attempt { id, plan, catalog, checks_all, service: service.clone() }))
     }
 }
@@ -140,7 +140,7 @@ impl Attempt {
 
     /// A thread that hangs in a share cannot be ended. It is left behind, and can save nothing without its claim.
     async fn until_claim_ends(&self) {
-        while !self.service.read_vault::<Backups>().await.is_ok_and(|backups| !backups.is_held_by(self.id, now())) {
+        while !self.service.read_metadata::<Backups>().await.is_ok_and(|backups| !backups.is_held_by(self.id, now())) {
             sleep(POLL).await;
         }
     }
@@ -149,11 +149,11 @@ impl Attempt {
         let record = |backups: &mut Backups| match made {
             Ok((at, lost_files)) => backups.succeed(self.id, &self.plan, *at, *lost_files),
             Err(cause) => {
-                backups.fail(self.id, Trouble { at: now(), host: self.plan.place.to_string(), cause: cause.clone() })
+                backups.fail(self.id, LastError { at: now(), host: self.plan.place.to_string(), cause: cause.clone() })
             }
         };
 
-        let stored = until_stored(&self.service, BACKUP, async || self.service.change_vault(record).await).await;
+        let stored = until_stored(&self.service, BACKUP, async || self.service.change_metadata(record).await).await;
         stored.ok_or_else(|| JobError::Failed("a bug keeps the cluster from storing the result".into()))
     }
 }

@@ -7,13 +7,13 @@ mod check;
 use check::Checker;
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{FileId, Manifest, Piece, PiecePlace, ReadManifests, Refusal};
+use lockstep_chat::{ChunkLocation, FileChunk, FileId, Manifest, ReadManifests, Refusal};
 use lockstep_gateway::error::ServiceError;
-use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
+use lockstep_gateway::job::{Job, JobContext, JobError, Runner, Schedule, Status};
+use lockstep_gateway::maintenance::Stored;
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::service::files::bucket::{BucketChoice, BucketError, FileBucket, Phase};
 use lockstep_gateway::state::ClientApi;
-use lockstep_gateway::upkeep::Stored;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
 use std::collections::BTreeSet;
@@ -39,7 +39,7 @@ pub struct BucketJob {
     /// The files that no replica has intact. They get another try after each sweep.
     unreadable: BTreeSet<FileId>,
     /// The suspect that was damaged at its last reading, and the time of the next one.
-    damaged: Option<(Piece, Instant)>,
+    damaged: Option<(FileChunk, Instant)>,
     checker: Checker,
 }
 
@@ -60,7 +60,7 @@ impl Job for BucketJob {
         Ok(self.chosen.is_some())
     }
 
-    async fn run(&mut self, _: &Turn<'_>) -> Result<(), JobError> {
+    async fn run(&mut self, _: &JobContext<'_>) -> Result<(), JobError> {
         let Some((choice, chosen_at)) = self.chosen.take() else { return Ok(()) };
 
         let trouble = match self.round(&choice, chosen_at).await {
@@ -77,7 +77,7 @@ impl Job for BucketJob {
 
         if trouble != choice.trouble {
             let changed = BucketChoice { trouble: trouble.clone(), ..choice };
-            let _ = self.service.replace_vault(Some(chosen_at), &changed).await; // A new choice wins.
+            let _ = self.service.replace_metadata(Some(chosen_at), &changed).await; // A new choice wins.
         }
         trouble.map_or(Ok(()), |cause| Err(JobError::Failed(cause)))
     }
@@ -119,8 +119,8 @@ impl BucketJob {
                 }
 
                 let filled = self.fill(&bucket, choice, chosen_at).await;
-                // A gateway that was frozen may have sent pieces to a folder that nobody sweeps any more.
-                if filled.is_err() && self.service.read_vault::<BucketChoice>().await?.series != choice.series {
+                // A gateway that was frozen may have sent chunks to a folder that nobody sweeps any more.
+                if filled.is_err() && self.service.read_metadata::<BucketChoice>().await?.series != choice.series {
                     bucket.sweep(Phase::Emptying).await?;
                 }
                 return filled.and(checked).and(self.checker.require_none_unlisted());
@@ -134,36 +134,36 @@ impl BucketJob {
                 BucketChoice { former: choice.former.clone(), ..BucketChoice::default() }
             }
         };
-        Ok(self.service.replace_vault(Some(chosen_at), &next).await?)
+        Ok(self.service.replace_metadata(Some(chosen_at), &next).await?)
     }
 
-    /// Fails at the first damaged piece. Forgets those before it, which are intact or no longer in the bucket.
+    /// Fails at the first damaged chunk. Forgets those before it, which are intact or no longer in the bucket.
     async fn check_suspects(&mut self, bucket: &FileBucket, choice: &BucketChoice) -> Result<(), BucketError> {
         for &(id, number) in &choice.suspects {
-            if let Some(PiecePlace::Bucket(piece)) = bucket.place(id, number).await? {
-                self.check(bucket, piece).await?;
+            if let Some(ChunkLocation::Bucket(chunk)) = bucket.place(id, number).await? {
+                self.check(bucket, chunk).await?;
             }
-            self.service.change_vault(|choice: &mut BucketChoice| choice.suspects.remove(&(id, number))).await?;
+            self.service.change_metadata(|choice: &mut BucketChoice| choice.suspects.remove(&(id, number))).await?;
         }
 
-        // The list of suspects is short, so more pieces may be lost.
+        // The list of suspects is short, so more chunks may be lost.
         if self.damaged.take().is_some() {
             self.sweep_at = Instant::now();
         }
         Ok(())
     }
 
-    async fn check(&mut self, bucket: &FileBucket, piece: Piece) -> Result<(), BucketError> {
-        if self.damaged.is_some_and(|(known, next_at)| known == piece && Instant::now() < next_at) {
-            return Err(BucketError::Damaged(piece.copy.id));
+    async fn check(&mut self, bucket: &FileBucket, chunk: FileChunk) -> Result<(), BucketError> {
+        if self.damaged.is_some_and(|(known, next_at)| known == chunk && Instant::now() < next_at) {
+            return Err(BucketError::Damaged(chunk.copy.id));
         }
 
-        let read = bucket.get(piece).await;
+        let read = bucket.get(chunk).await;
         if matches!(read, Err(BucketError::Damaged(_))) {
-            self.damaged = Some((piece, Instant::now() + RECHECK_PERIOD));
+            self.damaged = Some((chunk, Instant::now() + RECHECK_PERIOD));
         }
         if let Err(BucketError::Bucket(cause)) = read {
-            return Err(BucketError::Bucket(format!("file {} cannot be read: {cause}", piece.copy.id)));
+            return Err(BucketError::Bucket(format!("file {} cannot be read: {cause}", chunk.copy.id)));
         }
         read.map(drop)
     }

@@ -4,13 +4,13 @@
 
 use crate::quiet::is_quiet;
 use futures_util::{StreamExt, stream};
-use lockstep_chat::{By, Caller, OwnedDevice, Proof, ReadAccess, ReadAllDevices, RemoveDevice, Token, VaultName};
+use lockstep_chat::{By, Caller, MetadataName, OwnedDevice, Proof, ReadAccess, ReadAllDevices, RemoveDevice, Token};
 use lockstep_gateway::error::ServiceError;
-use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn};
+use lockstep_gateway::job::{Job, JobContext, JobError, Runner, Schedule};
+use lockstep_gateway::maintenance::machines::team_clock;
 use lockstep_gateway::outgoing::push::Notification;
-use lockstep_gateway::service::vault::Vaulted;
+use lockstep_gateway::service::metadata::ClusterMetadata;
 use lockstep_gateway::state::ClientApi;
-use lockstep_gateway::upkeep::machines::team_clock;
 use lockstep_outgoing::Next;
 use lockstep_parse::instants::DAY_US;
 use lockstep_protocol::ids::Timestamp;
@@ -31,8 +31,8 @@ const PUSHES_AT_ONCE: usize = 16;
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 struct Warned(BTreeSet<(Timestamp, Timestamp)>);
 
-impl Vaulted for Warned {
-    const NAME: VaultName = VaultName::WarnedDevices;
+impl ClusterMetadata for Warned {
+    const NAME: MetadataName = MetadataName::WarnedDevices;
 }
 
 pub struct DevicesJob;
@@ -48,16 +48,16 @@ impl Job for DevicesJob {
             && !service.read_as_operator(ReadAllDevices { after: None }).await?.is_empty())
     }
 
-    async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
+    async fn run(&mut self, context: &JobContext<'_>) -> Result<(), JobError> {
         // One wrong clock must not remove everybody's devices.
-        let Some(now) = team_clock(&turn.api.service.cluster().await) else { return Ok(()) };
-        Ok(review(turn.api, now).await?)
+        let Some(now) = team_clock(&context.api.service.cluster().await) else { return Ok(()) };
+        Ok(review(context.api, now).await?)
     }
 }
 
 /// Looks at all devices once.
 pub async fn review(api: &ClientApi, now: Timestamp) -> Result<(), ServiceError> {
-    let Warned(warned) = api.service.read_vault().await?;
+    let Warned(warned) = api.service.read_metadata().await?;
     let mut due = Vec::new();
     let mut after = None;
     loop {
@@ -85,7 +85,7 @@ pub async fn review(api: &ClientApi, now: Timestamp) -> Result<(), ServiceError>
         all.retain(|(_, end)| *end > now);
         all.extend(sent.iter().flatten());
     };
-    api.service.change_vault(record).await
+    api.service.change_metadata(record).await
 }
 
 /// When the device's session ends without another visit. `None` if it never does, or if sessions are short.

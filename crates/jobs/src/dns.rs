@@ -1,10 +1,10 @@
 //! Checks that the DNS leads people to each machine.
 
 use lockstep_gateway::error::ServiceError;
-use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn};
+use lockstep_gateway::job::{Job, JobContext, JobError, Runner, Schedule};
+use lockstep_gateway::maintenance::dns::TeamName;
+use lockstep_gateway::maintenance::machines;
 use lockstep_gateway::state::ClientApi;
-use lockstep_gateway::upkeep::dns::TeamName;
-use lockstep_gateway::upkeep::machines;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -19,13 +19,13 @@ impl Job for DnsJob {
         Ok(!api.outgoing.policy.is_rehearsal())
     }
 
-    async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
-        let report = turn.api.service.recent_cluster().await;
+    async fn run(&mut self, context: &JobContext<'_>) -> Result<(), JobError> {
+        let report = context.api.service.recent_cluster().await;
 
         // The record of a dead machine is right again when the machine returns, so the last finding stays meanwhile.
         if machines::all(&report, &BTreeMap::new()).iter().all(|machine| machine.silent.is_empty()) {
             let found = self.0.problem(&report).await;
-            turn.api.watched.findings().dns = found;
+            context.api.watched.findings().dns = found;
         }
         Ok(())
     }

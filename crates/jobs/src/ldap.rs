@@ -4,11 +4,11 @@
 
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_gateway::error::ServiceError;
-use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
+use lockstep_gateway::job::{Job, JobContext, JobError, Runner, Schedule, Status};
+use lockstep_gateway::maintenance::Stored;
+use lockstep_gateway::maintenance::directory::Directory;
 use lockstep_gateway::provisioning::ldap::{SyncError, sync_team};
 use lockstep_gateway::state::ClientApi;
-use lockstep_gateway::upkeep::Stored;
-use lockstep_gateway::upkeep::directory::Directory;
 use lockstep_protocol::operation::OperationError;
 use std::time::{Duration, Instant};
 
@@ -31,7 +31,7 @@ impl Job for LdapJob {
     }
 
     async fn is_due(&mut self, api: &ClientApi) -> Result<bool, ServiceError> {
-        let Directory { ldap, .. } = api.service.read_vault().await?;
+        let Directory { ldap, .. } = api.service.read_metadata().await?;
 
         // The command that turns LDAP on runs the first sync, which is the longest one.
         if std::mem::replace(&mut self.was_off, ldap.is_none()) {
@@ -41,8 +41,8 @@ impl Job for LdapJob {
         Ok(ldap.is_some_and(|ldap| self.synced_at.is_none_or(|at| at.elapsed().as_secs() >= ldap.interval_s)))
     }
 
-    async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
-        let synced = sync_team(&turn.api.service, false).await;
+    async fn run(&mut self, context: &JobContext<'_>) -> Result<(), JobError> {
+        let synced = sync_team(&context.api.service, false).await;
         if let Err(SyncError::Cluster(failure @ ServiceError::Operation(OperationError::NotPrimary { .. }))) = synced {
             return Err(failure.into());
         }

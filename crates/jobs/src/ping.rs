@@ -2,10 +2,10 @@
 
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_gateway::error::ServiceError;
-use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
+use lockstep_gateway::job::{Job, JobContext, JobError, Runner, Schedule, Status};
+use lockstep_gateway::maintenance::Stored;
+use lockstep_gateway::maintenance::settings::TeamSettings;
 use lockstep_gateway::state::ClientApi;
-use lockstep_gateway::upkeep::Stored;
-use lockstep_gateway::upkeep::settings::TeamSettings;
 use lockstep_outgoing::Secret;
 use lockstep_outgoing::http::Client;
 use std::time::Duration;
@@ -25,14 +25,14 @@ impl Job for PingJob {
     }
 
     async fn is_due(&mut self, api: &ClientApi) -> Result<bool, ServiceError> {
-        self.address = api.service.read_vault::<TeamSettings>().await?.ping;
+        self.address = api.service.read_metadata::<TeamSettings>().await?.ping;
         Ok(self.address.is_some())
     }
 
-    async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
+    async fn run(&mut self, context: &JobContext<'_>) -> Result<(), JobError> {
         let Some(address) = &self.address else { return Ok(()) };
 
-        let client = Client::new(turn.api.outgoing.policy.trusting(&address.0).into());
+        let client = Client::new(context.api.outgoing.policy.trusting(&address.0).into());
         client.ping(&address.0).await.map_err(|fault| JobError::Failed(fault.to_string()))
     }
 }

@@ -1,7 +1,7 @@
 //! Checks the proxy for outgoing requests, so that the admins hear of its failure before a ring needs it.
 
 use lockstep_gateway::error::ServiceError;
-use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn};
+use lockstep_gateway::job::{Job, JobContext, JobError, Runner, Schedule};
 use lockstep_gateway::state::ClientApi;
 use lockstep_outgoing::http::Proxy;
 use std::sync::Arc;
@@ -30,8 +30,11 @@ impl Job for ProxyJob {
         Ok(!api.outgoing.policy.is_rehearsal() && self.due_at <= Instant::now())
     }
 
-    async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
-        self.proxy.check().await.map_err(|cause| JobError::Failed(format!("at {}, {cause}", turn.gateway.as_str())))?;
+    async fn run(&mut self, context: &JobContext<'_>) -> Result<(), JobError> {
+        self.proxy
+            .check()
+            .await
+            .map_err(|cause| JobError::Failed(format!("at {}, {cause}", context.gateway.as_str())))?;
 
         self.due_at = Instant::now() + PAUSE_AFTER_SUCCESS;
         Ok(())

@@ -6,16 +6,16 @@ use crate::pace::ACTIVE_DELAY;
 use futures_util::future::LocalBoxFuture;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
-    Device, Excerpt, JobName, Missed, News, PushDeviceId, Reason, Receiver, RemoveDevice, Team, UserName,
+    Device, Excerpt, JobName, Missed, PushDeviceId, Reason, Receiver, RemoveDevice, Team, Undelivered, UserName,
 };
 use lockstep_gateway::job::lease::Lease;
-use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn};
+use lockstep_gateway::job::{Job, JobContext, JobError, Runner, Schedule};
 use lockstep_gateway::languages::Language;
 use lockstep_gateway::limits::semaphore::KeyedSemaphore;
 use lockstep_gateway::outgoing::push::{Notification, host_of};
 use lockstep_outgoing::push::Pusher;
 use lockstep_outgoing::{Next, OutgoingError, Step};
-use lockstep_protocol::walls::{self, Panicked, Wall};
+use lockstep_protocol::panic_boundaries::{self, PanicBoundary, Panicked};
 use serde_json::json;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -88,16 +88,16 @@ impl Job for PushJob {
     const RUNNER: Runner = Runner::Lease(JobName::Push);
     const SCHEDULE: Schedule = Schedule::Always;
 
-    async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
-        send_pushes(turn).await
+    async fn run(&mut self, context: &JobContext<'_>) -> Result<(), JobError> {
+        send_pushes(context).await
     }
 }
 
 /// A plain function is compiled in this crate, so the profile `release` optimises it.
-fn send_pushes<'a>(turn: &'a Turn<'_>) -> LocalBoxFuture<'a, Result<(), JobError>> {
+fn send_pushes<'a>(context: &'a JobContext<'_>) -> LocalBoxFuture<'a, Result<(), JobError>> {
     Box::pin(async move {
-        let lease = turn.lease()?;
-        let pusher = turn.api.outgoing.pusher(&turn.api.service, &turn.api.url).await?;
+        let lease = context.lease()?;
+        let pusher = context.api.outgoing.pusher(&context.api.service, &context.api.url).await?;
         let push = Push {
             lease,
             pusher,
@@ -118,7 +118,7 @@ fn fixed_words(language: &Language, team: &Team) -> (String, String) {
 
 /// The title and the body of a push.
 fn words(language: &Language, Missed { channel, title, .. }: &Missed, item: &Excerpt, team: &Team) -> (String, String) {
-    walls::plant("push", &item.text);
+    panic_boundaries::plant("push", &item.text);
     if team.hides_push_text {
         return fixed_words(language, team);
     }
@@ -134,31 +134,31 @@ fn words(language: &Language, Missed { channel, title, .. }: &Missed, item: &Exc
 }
 
 impl Push<'_> {
-    /// The news of a device that may get pushes now.
-    async fn news(&self, task: &ReceiverTask<'_>, span: &Span) -> Option<(Device, Box<News>)> {
-        let mut news = task.news(span).await.filter(|news| !news.missed.is_empty())?;
-        let (device, token) = news.device.take()?;
+    /// The undelivered items of a device that may get pushes now.
+    async fn undelivered(&self, task: &ReceiverTask<'_>, span: &Span) -> Option<(Device, Box<Undelivered>)> {
+        let mut undelivered = task.undelivered(span).await.filter(|undelivered| !undelivered.missed.is_empty())?;
+        let (device, token) = undelivered.device.take()?;
         let has_ended = token.is_some_and(|token| self.lease.api.service.tokens.has_ended(&token));
-        (!has_ended && !is_quiet(&news.profile.attributes, now())).then_some((device, news))
+        (!has_ended && !is_quiet(&undelivered.profile.attributes, now())).then_some((device, undelivered))
     }
 
     fn watch_service(&self, user: &UserName, host: &str, fault: Option<&OutgoingError>) {
-        let setbacks = &self.lease.api.service.setbacks;
+        let job_failures = &self.lease.api.service.job_failures;
         if let Some(fault) = fault {
             if fault.next != Next::Forget && self.outages.add(user, host) {
-                setbacks.fails(SERVICE, fault.to_string());
+                job_failures.fails(SERVICE, fault.to_string());
             }
         } else if self.outages.end(host) {
-            setbacks.clear(SERVICE);
+            job_failures.clear(SERVICE);
         }
     }
 
-    async fn send(&self, device: &Device, missed: &Missed, news: &News) -> Result<(), OutgoingError> {
+    async fn send(&self, device: &Device, missed: &Missed, undelivered: &Undelivered) -> Result<(), OutgoingError> {
         let Some(item) = missed.excerpts.last() else { return Ok(()) };
-        let language = self.lease.api.outgoing.languages.get(news.profile.attributes.spoken());
+        let language = self.lease.api.outgoing.languages.get(undelivered.profile.attributes.spoken());
         // A bad text must not silence a ring.
-        let worded = Wall::Job.catch(|| words(language, missed, item, &news.team));
-        let (title, body) = worded.unwrap_or_else(|Panicked| fixed_words(language, &news.team));
+        let worded = PanicBoundary::Job.catch(|| words(language, missed, item, &undelivered.team));
+        let (title, body) = worded.unwrap_or_else(|Panicked| fixed_words(language, &undelivered.team));
         let channel = missed.channel.as_str();
         let data = json!({ "id": item.id.to_string(), "arrived": item.arrived_at.to_string() });
         let notification =
@@ -179,20 +179,20 @@ impl Medium for Push<'_> {
     }
 
     async fn deliver(&self, task: &ReceiverTask<'_>, span: &mut Span) -> Result<Delivered, OutgoingError> {
-        let Some((device, mut news)) = self.news(task, span).await else { return Ok(Delivered::Nothing) };
+        let Some((device, mut undelivered)) = self.undelivered(task, span).await else { return Ok(Delivered::Nothing) };
         let mut read_at = Instant::now();
         let host = host_of(&device.subscribed);
         let origin = Url::parse(device.subscribed.endpoint.as_str()).ok().map(|url| url.origin());
         let _permit = self.services.take(origin, 1).await;
-        while !news.missed.is_empty() {
-            span.channels = news.missed.iter().map(|missed| missed.channel.clone()).collect();
+        while !undelivered.missed.is_empty() {
+            span.channels = undelivered.missed.iter().map(|missed| missed.channel.clone()).collect();
             if read_at.elapsed() > FRESH_FOR {
-                let Some((_, fresh)) = self.news(task, span).await else { break };
-                news = fresh;
+                let Some((_, fresh)) = self.undelivered(task, span).await else { break };
+                undelivered = fresh;
                 read_at = Instant::now();
             }
-            let Some(missed) = news.missed.pop() else { break };
-            let sent = self.send(&device, &missed, &news).await;
+            let Some(missed) = undelivered.missed.pop() else { break };
+            let sent = self.send(&device, &missed, &undelivered).await;
             self.watch_service(&task.receiver.user, &host, sent.as_ref().err());
             let ends = self.refusals.ends(device.id, sent.as_ref().err(), Instant::now());
             match sent {

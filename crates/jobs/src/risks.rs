@@ -4,11 +4,11 @@
 
 use lockstep_actors::wall_clock::now;
 use lockstep_gateway::error::ServiceError;
-use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn};
+use lockstep_gateway::job::{Job, JobContext, JobError, Runner, Schedule};
+use lockstep_gateway::maintenance::Stored;
+use lockstep_gateway::maintenance::risks::{OF_RESTORE, RiskFacts, Survey, is_same_disk};
 use lockstep_gateway::state::ClientApi;
-use lockstep_gateway::upkeep::Stored;
-use lockstep_gateway::upkeep::risks::{OF_RESTORE, RiskFacts, Survey, is_same_disk};
-use lockstep_repository::Place;
+use lockstep_repository::BackupLocation;
 use std::path::PathBuf;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -27,16 +27,16 @@ impl Job for RisksJob {
         Ok(!api.outgoing.policy.is_rehearsal())
     }
 
-    async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
-        let service = &turn.api.service;
-        let record: RiskFacts = service.read_vault().await?;
-        if !record.is_in_use && !turn.api.watched.is_exposed.load(Ordering::Relaxed) {
+    async fn run(&mut self, context: &JobContext<'_>) -> Result<(), JobError> {
+        let service = &context.api.service;
+        let record: RiskFacts = service.read_metadata().await?;
+        if !record.is_in_use && !context.api.watched.is_exposed.load(Ordering::Relaxed) {
             return Ok(());
         }
 
         let begun_at = now();
         let stored = Stored::read(service).await?;
-        let survey = Survey::read(service, &stored, turn.api.file_limits.own).await?;
+        let survey = Survey::read(service, &stored, context.api.file_limits.own).await?;
         let own_disk = self.place_on_own_disk(&stored).await;
         if survey.has_new_restore(&record) {
             service.change_findings(|findings| findings.forget(&OF_RESTORE)).await?;
@@ -45,14 +45,14 @@ impl Job for RisksJob {
         let follow = |record: &mut RiskFacts| {
             record.is_in_use = true;
             match &own_disk {
-                Some(place) => record.own_disks.insert(turn.gateway.to_string(), place.clone()),
-                None => record.own_disks.remove(turn.gateway.as_str()),
+                Some(place) => record.own_disks.insert(context.gateway.to_string(), place.clone()),
+                None => record.own_disks.remove(context.gateway.as_str()),
             };
             survey.add_to(record);
             survey.findings(&stored, record)
         };
-        let risks = service.change_vault(follow).await?;
-        turn.api.watched.findings().risks = Some((begun_at, risks));
+        let risks = service.change_metadata(follow).await?;
+        context.api.watched.findings().risks = Some((begun_at, risks));
         Ok(())
     }
 }
@@ -60,7 +60,7 @@ impl Job for RisksJob {
 impl RisksJob {
     async fn place_on_own_disk(&self, stored: &Stored) -> Option<String> {
         let place = &stored.settings.backups.as_ref()?.place;
-        let Place::Folder(folder) = place else { return None };
+        let BackupLocation::Folder(folder) = place else { return None };
 
         // A share can hang, and must not stop the other jobs of this thread.
         let (folder, own) = (folder.clone(), self.settings_file.clone());

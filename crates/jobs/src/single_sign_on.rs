@@ -7,11 +7,11 @@ use lockstep_chat::{
     Concealed, Confirmation, Provider, ProviderUser, ProviderVerdict, ReadSignIn, RecordProviderVerdict, UserName,
 };
 use lockstep_gateway::error::ServiceError;
-use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn, until_stored};
+use lockstep_gateway::job::{Job, JobContext, JobError, Runner, Schedule, until_stored};
+use lockstep_gateway::maintenance::directory::{Directory, SignOnOptions};
+use lockstep_gateway::maintenance::machines::team_clock;
 use lockstep_gateway::single_sign_on::{CALLBACK, ClaimRules, discover};
 use lockstep_gateway::state::ClientApi;
-use lockstep_gateway::upkeep::directory::{Directory, SignOnOptions};
-use lockstep_gateway::upkeep::machines::team_clock;
 use lockstep_outgoing::OutgoingError;
 use lockstep_outgoing::openid::{Claims, OpenId, Refreshed};
 use lockstep_parse::instants::DAY_US;
@@ -37,10 +37,10 @@ impl Job for SingleSignOnJob {
         Ok(!api.outgoing.policy.is_rehearsal() && provider(api).await?.is_some())
     }
 
-    async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
+    async fn run(&mut self, context: &JobContext<'_>) -> Result<(), JobError> {
         // One wrong clock must not pause everybody.
-        let Some(now) = team_clock(&turn.api.service.cluster().await) else { return Ok(()) };
-        review(turn.api, now).await
+        let Some(now) = team_clock(&context.api.service.cluster().await) else { return Ok(()) };
+        review(context.api, now).await
     }
 }
 
@@ -51,7 +51,7 @@ async fn provider(api: &ClientApi) -> Result<Option<Provider>, ServiceError> {
 /// Checks each person who is due. A failure for one of them does not stop the others.
 pub async fn review(api: &ClientApi, now: Timestamp) -> Result<(), JobError> {
     let Some(provider) = provider(api).await? else { return Ok(()) };
-    let directory: Directory = api.service.read_vault().await?;
+    let directory: Directory = api.service.read_metadata().await?;
     let due = due_people(api, &directory, now).await?;
     if due.is_empty() {
         return Ok(());

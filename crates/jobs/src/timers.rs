@@ -8,14 +8,14 @@ use lockstep_chat::{FireTimer, ReadTimers, Refusal, TIMERS_MAX, Task, Timer, Use
 use lockstep_gateway::actions::account_notices;
 use lockstep_gateway::actions::scheduled::send_if_due;
 use lockstep_gateway::error::ServiceError;
-use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn};
+use lockstep_gateway::job::{Job, JobContext, JobError, Runner, Schedule};
+use lockstep_gateway::maintenance::machines::team_clock;
 use lockstep_gateway::service::ClientService;
-use lockstep_gateway::service::setbacks::{Item, bug_apart};
+use lockstep_gateway::service::job_failures::{Item, bug_apart};
 use lockstep_gateway::state::ClientApi;
-use lockstep_gateway::upkeep::machines::team_clock;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
-use lockstep_protocol::walls::{self, Wall};
+use lockstep_protocol::panic_boundaries::{self, PanicBoundary};
 use std::collections::{BTreeMap, VecDeque};
 use std::pin::pin;
 use std::time::{Duration, Instant};
@@ -123,7 +123,7 @@ impl Round {
 async fn fire(api: &ClientApi, timer: Timer, now: Timestamp) -> Result<(), ServiceError> {
     const PANICKED: Result<(), ServiceError> = Err(ServiceError::Operation(OperationError::Panicked));
     let once = async || {
-        walls::plant("timer", &timer);
+        panic_boundaries::plant("timer", &timer);
         fire_once(api, timer.clone(), now).await
     };
 
@@ -136,16 +136,16 @@ async fn fire(api: &ClientApi, timer: Timer, now: Timestamp) -> Result<(), Servi
         | Task::EndWait(_)
         | Task::Tell(..) => {
             let ending = pin!(once());
-            return Wall::Job.around(ending).await.unwrap_or(PANICKED);
+            return PanicBoundary::Job.around(ending).await.unwrap_or(PANICKED);
         }
         Task::Send(user, _) | Task::Remind(user, _) => Some(user.clone()),
         Task::ClosePoll(_) | Task::CheckStream(_) | Task::CountDeletedReplies(..) => None,
     };
 
     let item = Item::Timer { user, timer: timer.clone() };
-    match api.service.setbacks.attempt(&item, async || bug_apart(once().await)).await {
+    match api.service.job_failures.attempt(&item, async || bug_apart(once().await)).await {
         Some(fired) => fired,
-        None if api.service.setbacks.has(&item) => Ok(()),
+        None if api.service.job_failures.has(&item) => Ok(()),
         None => PANICKED, // Its user's share of the list is full, so that user's queue waits.
     }
 }
@@ -156,7 +156,7 @@ async fn fire_once(api: &ClientApi, timer: Timer, now: Timestamp) -> Result<(), 
         return send_if_due(api, user, *id, now).await;
     }
     if let Task::Tell(user, notice) = &timer.task {
-        account_notices::tell(api, user, notice, now).await?;
+        account_notices::notify(api, user, notice, now).await?;
     }
 
     match api.service.write_as_operator(FireTimer { timer: timer.into() }).await {
@@ -197,8 +197,8 @@ impl Job for TimersJob {
     const RUNNER: Runner = Runner::EveryGateway;
     const SCHEDULE: Schedule = Schedule::AfterPause(POLL);
 
-    async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
-        while fire_due(turn.api, &mut self.reading).await? {}
+    async fn run(&mut self, context: &JobContext<'_>) -> Result<(), JobError> {
+        while fire_due(context.api, &mut self.reading).await? {}
         Ok(())
     }
 }

@@ -59,12 +59,12 @@ fn serve(ForeignRequest { api, request, payload, .. }: ForeignRequest<'_>) -> Lo
     })
 }
 
-/// No cookie counts here, so no website can act as its visitor. An open cluster believes a name, as everywhere.
+/// No cookie counts here, so no website can act as its visitor. A cluster without accounts believes a name, as everywhere.
 async fn identify<'a>(api: &ClientApi, request: &'a HttpRequest) -> Result<(Caller<'a>, Option<Token>), ApiError> {
     let unknown = || ServiceError::Operation(Refusal::Unauthenticated.into()).into();
     let Some(secret) = caller::bearers(request.headers()).next() else {
         let user = single(request.headers(), USER_HEADER)?.map(Cow::Borrowed);
-        return if api.service.refresh_is_closed().await {
+        return if api.service.refresh_has_accounts().await {
             Err(unknown())
         } else {
             Ok((Caller { user, ..Caller::default() }, None))

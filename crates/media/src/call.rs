@@ -110,10 +110,10 @@ impl Call {
             }
         }
         self.members.values_mut().for_each(|member| member.ask_for_key_frames(now));
-        self.tell(now);
+        self.notify(now);
     }
 
-    fn tell(&mut self, now: Instant) {
+    fn notify(&mut self, now: Instant) {
         let user_of = |session: SessionId| Some(self.members.get(&session)?.user.clone());
         let people = Notice::People {
             people: self.members.values().filter_map(|member| member.person(now)).collect(),
@@ -132,7 +132,7 @@ impl Call {
         for (member, shown) in
             self.members.values_mut().zip(all_shown).filter(|(member, _)| member.page_state.is_some())
         {
-            member.tell([&people, &speaking, &Notice::Slots(shown)], now);
+            member.notify([&people, &speaking, &Notice::Slots(shown)], now);
         }
     }
 }

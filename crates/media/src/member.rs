@@ -215,15 +215,15 @@ impl Member {
     }
 
     /// Sends the notices that have changed, or else a beat.
-    pub(crate) fn tell(&mut self, notices: [&Notice; 3], now: Instant) {
+    pub(crate) fn notify(&mut self, notices: [&Notice; 3], now: Instant) {
         for (notice, told) in notices.into_iter().zip(&mut self.told) {
-            if told.as_ref() != Some(notice) && self.peer.tell(notice, now) {
+            if told.as_ref() != Some(notice) && self.peer.notify(notice, now) {
                 *told = Some(notice.clone());
                 self.told_at = now;
             }
         }
         if now - self.told_at >= BEAT {
-            self.peer.tell(&Notice::Beat, now);
+            self.peer.notify(&Notice::Beat, now);
             self.told_at = now;
         }
     }

@@ -302,7 +302,7 @@ impl Peer {
     }
 
     /// False if the channel is not open, or full.
-    pub(crate) fn tell(&mut self, notice: &Notice, now: Instant) -> bool {
+    pub(crate) fn notify(&mut self, notice: &Notice, now: Instant) -> bool {
         self.due = now;
         let json = serde_json::to_vec(notice).expect("a notice has JSON");
         self.rtc.channel(self.channel).is_some_and(|mut channel| channel.write(false, &json).unwrap_or(false))

@@ -114,7 +114,7 @@ impl Server {
         if let Some(session) = self.sessions.get_mut(&id)
             && let Some(mut member) = self.calls.get_mut(&session.call).and_then(|call| call.remove(id))
         {
-            member.peer.tell(&Notice::End { reason }, now);
+            member.peer.notify(&Notice::End { reason }, now);
             session.lingering = Some((member, now + LINGER));
         }
     }

@@ -35,7 +35,7 @@ use std::sync::{Arc, OnceLock, PoisonError, RwLock};
 use std::time::{Duration, SystemTime};
 use tokio::net::lookup_host;
 use tokio::sync::Semaphore;
-use tokio::time::timeout;
+use tokio::time;
 use tokio_rustls::rustls::pki_types::CertificateDer;
 use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 use url::{Origin, Position, Url};
@@ -191,8 +191,8 @@ impl Policy {
         self.refuse_private(host, port, CONNECT_TIMEOUT).await
     }
 
-    async fn refuse_private(&self, host: &str, port: u16, patience: Duration) -> Result<(), OutgoingError> {
-        match timeout(patience, self.resolve(host, port)).await {
+    async fn refuse_private(&self, host: &str, port: u16, timeout: Duration) -> Result<(), OutgoingError> {
+        match time::timeout(timeout, self.resolve(host, port)).await {
             Ok(Err(fault)) if fault.next == Next::GiveUp => Err(fault),
             _ => Ok(()),
         }
@@ -364,7 +364,7 @@ impl Client {
             let way = proxy.map(|proxy| format!(" through {proxy}")).unwrap_or_default();
             OutgoingError::new(host, Step::Answer, format!("no answer came within {} s{way}", TIMEOUT.as_secs()))
         };
-        timeout(TIMEOUT, exchange).await.unwrap_or_else(|_| Err(silent()))
+        time::timeout(TIMEOUT, exchange).await.unwrap_or_else(|_| Err(silent()))
     }
 }
 
@@ -475,7 +475,7 @@ mod tests {
         for (host, _) in &servers {
             assert!(client.post(&format!("http://{host}/"), &[], Vec::new()).await.is_ok());
         }
-        assert!(timeout(6 * TIMEOUT, servers.remove(0).1).await.is_ok());
+        assert!(time::timeout(6 * TIMEOUT, servers.remove(0).1).await.is_ok());
         assert!(servers.iter().all(|(_, task)| !task.is_finished()));
     }
 

@@ -189,24 +189,24 @@ pub fn url(of: &Address, call: &str) -> String {
 }
 
 /// Posts `body`, and returns the body of the answer.
-pub async fn post(client: &Client, url: &str, body: Bytes, patience: Duration) -> Result<Bytes, RequestFailed> {
+pub async fn post(client: &Client, url: &str, body: Bytes, timeout: Duration) -> Result<Bytes, RequestFailed> {
     let answered = async {
         read(client.current().post(url).insert_header((CLOCK_HEADER, wall_clock::now().0)).send_body(body).await).await
     };
-    within(patience, answered).await
+    within(timeout, answered).await
 }
 
 /// Sends a request, and returns the body of the answer.
-pub async fn get(question: awc::ClientRequest, patience: Duration) -> Result<Bytes, RequestFailed> {
+pub async fn get(question: awc::ClientRequest, timeout: Duration) -> Result<Bytes, RequestFailed> {
     let answered = async { read(question.insert_header((CLOCK_HEADER, wall_clock::now().0)).send().await).await };
-    within(patience, answered).await
+    within(timeout, answered).await
 }
 
 /// Like `get`, but also returns the versions from the headers of the answer. Sends no `CLOCK_HEADER`.
 pub async fn get_with_versions(
     client: &Client,
     url: &str,
-    patience: Duration,
+    timeout: Duration,
 ) -> Result<(Bytes, Versions), RequestFailed> {
     let answered = async {
         let sent = client.get(url).send().await;
@@ -216,14 +216,14 @@ pub async fn get_with_versions(
         let versions = Versions { speaks: known(SPEAKS_HEADER), cluster: known(CLUSTER_VERSION_HEADER) };
         read(sent).await.map(|body| (body, versions))
     };
-    within(patience, answered).await
+    within(timeout, answered).await
 }
 
 async fn within<T>(
-    patience: Duration,
+    timeout: Duration,
     answered: impl Future<Output = Result<T, RequestFailed>>,
 ) -> Result<T, RequestFailed> {
-    actix_rt::time::timeout(patience, answered).await.unwrap_or(Err(RequestFailed::Silent))
+    actix_rt::time::timeout(timeout, answered).await.unwrap_or(Err(RequestFailed::Silent))
 }
 
 async fn read<S>(sent: Result<awc::ClientResponse<S>, SendRequestError>) -> Result<Bytes, RequestFailed>

@@ -2,7 +2,7 @@
 //!
 //! Reading order: [`server`] (the port), [`outbox`] (peer messages), [`requests`] (requests of gateways), [`http`] (the
 //! connections for both), [`key`] (credentials), [`versions`] (version headers), [`certificates`] (expiry times),
-//! [`upkeep`] (backups and missing gateways), [`quorum`] (the log of a node without a quorum), [`disk`] and
+//! [`maintenance`] (backups and missing gateways), [`quorum`] (the log of a node without a quorum), [`disk`] and
 //! [`lanes`] (figures for reports and metrics), [`files`] (the bytes of files).
 
 pub mod certificates;
@@ -15,10 +15,10 @@ pub mod http;
 pub mod key;
 pub mod lanes;
 mod line;
+pub mod maintenance;
 pub mod outbox;
 pub mod quorum;
 pub mod requests;
 pub mod server;
 mod signals;
-pub mod upkeep;
 pub mod versions;

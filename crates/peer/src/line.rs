@@ -48,10 +48,10 @@ impl<'a> Line<'a> {
         frames.all(|frame| self.stream.start_send_unpin(frame).is_ok())
     }
 
-    /// Buffers a ping. Returns false if the peer has been silent for `patience`.
-    pub fn ping(&mut self, patience: Duration) -> bool {
+    /// Buffers a ping. Returns false if the peer has been silent for `timeout`.
+    pub fn ping(&mut self, timeout: Duration) -> bool {
         let asked_at = *self.asked_at.get_or_insert_with(Instant::now);
-        asked_at.elapsed() < patience && self.stream.start_send_unpin(ws::Message::Ping(Bytes::new())).is_ok()
+        asked_at.elapsed() < timeout && self.stream.start_send_unpin(ws::Message::Ping(Bytes::new())).is_ok()
     }
 
     /// Writes the buffer, and reads. Cancel-safe.

@@ -5,7 +5,7 @@
 
 use super::versions::{header_text, parse_header, sender, url};
 use actix_web::http::header::HeaderMap;
-use lockstep_actors::gateway::{GatewayContact, ProcessFacts, Upkeep};
+use lockstep_actors::gateway::{GatewayContact, Maintenance, ProcessFacts};
 use lockstep_actors::metrics::StorageMetrics;
 use lockstep_actors::runtime::heard::{COMMANDS, GATEWAY_TIMEOUT, NAMES_MAX};
 use lockstep_protocol::ids::Timestamp;
@@ -26,7 +26,7 @@ pub const TLS_OPTIONAL_HEADER: &str = "lockstep-tls-optional";
 pub const MACHINE_URL_HEADER: &str = "lockstep-machine-url";
 /// In a gateway's probes: how many people are connected to it.
 pub const PEOPLE_HEADER: &str = "lockstep-people";
-/// In a gateway's probes: present if a wall has caught a panic lately.
+/// In a gateway's probes: present if a panic boundary has caught a panic lately.
 pub const PANICKED_HEADER: &str = "lockstep-panicked";
 /// In a gateway's probes: present if other machines may reach it, and it serves them only with accounts.
 pub const NEEDS_ACCOUNTS_HEADER: &str = "lockstep-needs-accounts";
@@ -61,17 +61,17 @@ struct Probe {
 }
 
 /// The record of one node.
-pub struct UpkeepRecord {
+pub struct MaintenanceRecord {
     backup_file: PathBuf,
     /// 0 if no backup is known.
     backup_at_us: AtomicU64,
     probes: Mutex<BTreeMap<String, Probe>>,
     started_at: Instant,
-    /// As in [`Upkeep`].
+    /// As in [`Maintenance`].
     pub needs_tls: AtomicBool,
 }
 
-impl UpkeepRecord {
+impl MaintenanceRecord {
     /// A missing or damaged file means that no backup is known, which errs towards a problem.
     pub fn read(data_dir: &Path) -> Self {
         let backup_file = data_dir.join(BACKUP_FILE);
@@ -120,7 +120,7 @@ impl UpkeepRecord {
     }
 
     /// `is_tls_optional` is about this process.
-    pub fn report(&self, is_tls_optional: bool) -> Upkeep {
+    pub fn report(&self, is_tls_optional: bool) -> Maintenance {
         let contact = |(name, probe): (&String, &Probe)| GatewayContact {
             name: name.clone(),
             url: probe.url.clone(),
@@ -134,7 +134,7 @@ impl UpkeepRecord {
         };
         let gateways = self.recent_probes().iter().map(contact).collect();
         let needs_tls = self.needs_tls.load(Ordering::Relaxed);
-        Upkeep { backup_at: self.backup_at(), is_tls_optional, needs_tls, gateways, ..Upkeep::default() }
+        Maintenance { backup_at: self.backup_at(), is_tls_optional, needs_tls, gateways, ..Maintenance::default() }
     }
 
     pub fn process(&self, storage: &StorageMetrics) -> ProcessFacts {

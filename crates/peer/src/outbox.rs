@@ -281,7 +281,7 @@ impl LaneTask {
         bundle
     }
 
-    fn patience(&self) -> Duration {
+    fn timeout(&self) -> Duration {
         if self.lane == Lane::Bulk { BULK_TIMEOUT } else { TIMEOUT }
     }
 
@@ -289,7 +289,7 @@ impl LaneTask {
     async fn request(&self, bundle: Bundle) -> bool {
         let url = peer_http::url(&self.to, "letters");
         let count = bundle.count as u64;
-        let posted = post_twice([&self.client, &self.retry_client], &url, bundle.body(), self.patience()).await;
+        let posted = post_twice([&self.client, &self.retry_client], &url, bundle.body(), self.timeout()).await;
         self.context.metrics.add(self.lane, posted.is_ok(), count);
         if let Err(RequestFailed::Tls(reason)) = &posted {
             self.context.refusals.log_tls(&self.to, reason);
@@ -332,7 +332,7 @@ impl LaneTask {
             is_open = tokio::select! {
                 biased;
                 event = line.next() => self.on_event(&mut line, event),
-                _ = beat.tick() => line.ping(self.patience()),
+                _ = beat.tick() => line.ping(self.timeout()),
                 next = self.envelopes.recv(), if has_space => {
                     let Some(first) = next else { return false };
                     // Yield, so that messages from the same event share a bundle, such as a commit and the next entry.
@@ -344,7 +344,7 @@ impl LaneTask {
         }
         log::debug!("a stream to {} has ended, or does not answer ({:?})", self.to, self.lane);
         self.context.metrics.add(self.lane, false, line.unwritten);
-        let is_silent = line.asked_at.is_some_and(|at| at.elapsed() >= self.patience());
+        let is_silent = line.asked_at.is_some_and(|at| at.elapsed() >= self.timeout());
         line.unwritten > 0 || (!is_silent && line.sent_at.is_some_and(|at| at.elapsed() < TIMEOUT))
     }
 
@@ -371,11 +371,11 @@ async fn post_twice(
     [client, retry_client]: [&peer_http::Client; 2],
     url: &str,
     body: Bytes,
-    patience: Duration,
+    timeout: Duration,
 ) -> Result<Bytes, RequestFailed> {
-    match peer_http::post(client, url, body.clone(), patience).await {
+    match peer_http::post(client, url, body.clone(), timeout).await {
         // If the retry times out, the broken connection is still reported.
-        Err(RequestFailed::Broken) => match peer_http::post(retry_client, url, body, patience).await {
+        Err(RequestFailed::Broken) => match peer_http::post(retry_client, url, body, timeout).await {
             Err(RequestFailed::Silent) => Err(RequestFailed::Broken),
             other => other,
         },

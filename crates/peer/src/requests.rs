@@ -15,7 +15,7 @@ use crate::files::client::FileClient;
 use crate::files::repair::FileCheck;
 use crate::http::{self as peer_http, Refusals, RequestFailed};
 use crate::key::PeerKey;
-use crate::upkeep::{
+use crate::maintenance::{
     MACHINE_URL_HEADER, NEEDS_ACCOUNTS_HEADER, Notice, PANICKED_HEADER, PEOPLE_HEADER, REFRESH_HEADER,
     TLS_OPTIONAL_HEADER,
 };
@@ -26,8 +26,8 @@ use futures_util::FutureExt;
 use futures_util::future::LocalBoxFuture;
 use lockstep_actors::files::{FileAnswer, FileRequest};
 use lockstep_actors::gateway::{
-    BatchReplies, CertificateSeen, ClientRequest, Leading, NodePort, NodeReply, NodeReport, RequestBatch, SignalCursor,
-    SignalPage, Unanswered, Upkeep,
+    BatchReplies, CertificateSeen, ClientRequest, Leading, Maintenance, NodePort, NodeReply, NodeReport, RequestBatch,
+    SignalCursor, SignalPage, Unanswered,
 };
 use lockstep_chat::{
     CHANGED_PAGE_BYTES_MAX, CHANNEL_BYTES_MAX, Cost, EXTRAS_BYTES_MAX, FILES_MAX, NAMES_BYTES_MAX, PAGE_BYTES_MAX,
@@ -431,14 +431,14 @@ impl NodePort for RequestClient {
         let of = of.clone();
         let ask = async move {
             let url = peer_http::url(&of, "status");
-            let (answered, upkeep) = tokio::join!(
+            let (answered, maintenance) = tokio::join!(
                 peer_http::get_with_versions(&client, &url, ASK_TIMEOUT),
                 peer_http::get(client.get(peer_http::url(&of, "upkeep")), ASK_TIMEOUT)
             );
-            let upkeep = upkeep.ok().and_then(|body| serde_json::from_slice::<Upkeep>(&body).ok());
+            let maintenance = maintenance.ok().and_then(|body| serde_json::from_slice::<Maintenance>(&body).ok());
             let (body, versions) = answered.map_err(|failed| shared.failed(&of, failed))?;
             let report = serde_json::from_slice::<NodeReport>(&body).map_err(|_| unreadable_answer())?;
-            Ok(NodeReport { speaks: versions.speaks, cluster_version: versions.cluster, upkeep, ..report })
+            Ok(NodeReport { speaks: versions.speaks, cluster_version: versions.cluster, maintenance, ..report })
         };
         ask.boxed_local()
     }

@@ -8,7 +8,7 @@
 //! | `POST /peer/v1/calls` | postcard, `RequestBatch` | postcard, `BatchReplies` |
 //! | `GET /peer/v1/leading?known=` | | postcard, `Leading`: cluster id, whether primary, any view newer than `known` |
 //! | `GET /peer/v1/status` | | JSON, `NodeReport` |
-//! | `GET /peer/v1/upkeep` | | JSON, `Upkeep`: the last backup, and the gateways that probe this node |
+//! | `GET /peer/v1/upkeep` | | JSON, `Maintenance`: the last backup, and the gateways that probe this node |
 //! | `POST /peer/v1/upkeep` | JSON, `Notice` | 204 |
 //! | `GET /peer/v1/changes?limit=` | | postcard, `Vec<Change>`: why views changed |
 //! | `GET /peer/v1/feed?after=&wait_ms=` | | postcard, `Feed`: events after a position, as soon as there are some |
@@ -37,8 +37,8 @@ use crate::files::keeper::Keeper;
 use crate::frames::Frames;
 use crate::http::Refusals;
 use crate::key::PeerKey;
+use crate::maintenance::{MaintenanceRecord, Notice};
 use crate::signals::Relay;
-use crate::upkeep::{Notice, UpkeepRecord};
 use actix_rt::time::timeout;
 use actix_web::body::MessageBody;
 use actix_web::dev::{ServiceRequest, ServiceResponse};
@@ -52,7 +52,7 @@ use data_encoding::HEXLOWER_PERMISSIVE;
 use futures_util::Stream;
 use futures_util::stream::unfold;
 use lockstep_actors::Node;
-use lockstep_actors::gateway::{RequestBatch, SignalCursor, Upkeep};
+use lockstep_actors::gateway::{Maintenance, RequestBatch, SignalCursor};
 use lockstep_actors::old_data;
 use lockstep_net::acceptor::{self, Port, PortLimits, Server};
 use lockstep_net::{Connections, descriptors};
@@ -161,7 +161,7 @@ pub struct PeerApi {
     certificates: Arc<HeardCertificates>,
     warnings: Arc<Refusals>,
     signals: Arc<Relay>,
-    pub upkeep: Arc<UpkeepRecord>,
+    pub maintenance: Arc<MaintenanceRecord>,
     pub connections: Connections,
 }
 
@@ -181,7 +181,7 @@ impl PeerApi {
             certificates: Arc::default(),
             warnings: Arc::default(),
             signals: Arc::new(Relay::new()),
-            upkeep: Arc::new(UpkeepRecord::read(data_dir)),
+            maintenance: Arc::new(MaintenanceRecord::read(data_dir)),
             connections: Connections::default(),
         }
     }
@@ -366,7 +366,7 @@ async fn leading(
     // A question for the versions wants no view, and lacks a probe's headers. It must not replace what they announced.
     if query.known != u64::MAX {
         api.certificates.hear(request.headers());
-        api.upkeep.hear_probe(request.headers());
+        api.maintenance.hear_probe(request.headers());
     }
     encoded(&api.node()?.leading(ViewNumber(query.known)))
 }
@@ -385,10 +385,10 @@ async fn status(api: web::Data<PeerApi>) -> actix_web::Result<HttpResponse> {
     json(&report)
 }
 
-async fn upkeep(api: web::Data<PeerApi>) -> actix_web::Result<HttpResponse> {
+async fn maintenance(api: web::Data<PeerApi>) -> actix_web::Result<HttpResponse> {
     let node = api.node()?;
     let backlog = node.me().voter.node().map(|_| node.storage().backlog().borrow().clone());
-    let upkeep = api.upkeep.report(api.key.is_tls_optional());
+    let maintenance = api.maintenance.report(api.key.is_tls_optional());
 
     let mut old_data = Vec::new();
     if backlog.is_some() {
@@ -397,18 +397,18 @@ async fn upkeep(api: web::Data<PeerApi>) -> actix_web::Result<HttpResponse> {
         old_data = listed.ok().and_then(Result::ok).unwrap_or_default();
     }
 
-    json(&Upkeep {
+    json(&Maintenance {
         old_data,
         backlog,
         erase_failure: node.erase_failure(),
         file_failure: api.keeper()?.failure(),
-        process: Some(api.upkeep.process(node.storage().metrics())),
-        ..upkeep
+        process: Some(api.maintenance.process(node.storage().metrics())),
+        ..maintenance
     })
 }
 
 async fn notice(api: web::Data<PeerApi>, request: HttpRequest, body: web::Payload) -> actix_web::Result<HttpResponse> {
-    let (node, record) = (api.node()?, api.upkeep.clone());
+    let (node, record) = (api.node()?, api.maintenance.clone());
     match serde_json::from_slice(&read(&request, body).await?).map_err(actix_web::error::ErrorBadRequest)? {
         Notice::BackupMade(at) => web::block(move || record.record_backup(at)).await??,
         Notice::SnapshotRead(ticket) => node.release(ticket),
@@ -543,7 +543,7 @@ pub fn configure(config: &mut web::ServiceConfig) {
             .route("/calls", web::post().to(calls))
             .route("/leading", web::get().to(leading))
             .route("/status", web::get().to(status))
-            .route("/upkeep", web::get().to(upkeep))
+            .route("/upkeep", web::get().to(maintenance))
             .route("/upkeep", web::post().to(notice))
             .route("/changes", web::get().to(changes))
             .route("/feed", web::get().to(feed))

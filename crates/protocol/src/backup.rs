@@ -2,7 +2,7 @@
 //!
 //! - A full backup is the store after one log entry: every key-value pair, in order of key.
 //! - An incremental backup holds the entries since an earlier backup, if the log still reaches back that far.
-//! - From cluster version 11 on, the pieces of the files in these pairs or entries follow.
+//! - From cluster version 11 on, the chunks of the files in these pairs or entries follow.
 //!
 //! Later releases must read these types, so new variants come at the end.
 
@@ -10,7 +10,7 @@ use crate::ids::{ClusterId, Hash, Index, Timestamp, ViewNumber};
 use crate::log::Entry;
 use crate::packed::Packed;
 use lockstep_chat::files::stored;
-use lockstep_chat::{Manifest, Piece};
+use lockstep_chat::{FileChunk, Manifest};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
@@ -117,6 +117,6 @@ pub enum Record {
     Pairs(Pairs),
     Entries(Vec<Arc<Entry>>),
     End(End),
-    /// A piece of a file that lies beside the store. The pieces of one file come in order, and the flag marks the last one.
-    Piece(Piece, Packed, bool),
+    /// A chunk of a file that lies beside the store. The chunks of one file come in order, and the flag marks the last one.
+    Piece(FileChunk, Packed, bool),
 }

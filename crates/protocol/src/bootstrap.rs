@@ -193,7 +193,7 @@ impl Bootstrap {
         assert!(self.answers.values().all(|answer| answer.seeds == self.seeds), "all seeds have one list (section 9)");
         assert!(self.answers.values().all(|answer| answer.voter < self.setup.me.voter), "the founder ranks highest");
         out.log(format!("founded cluster {}: all seeds answered, and none knew of one", view.cluster));
-        out.tell(Note::Learnt { view });
+        out.notify(Note::Learnt { view });
     }
 
     fn ask(&mut self, now: Now, out: &mut Effects) {

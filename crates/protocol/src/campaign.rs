@@ -180,7 +180,7 @@ impl Campaign {
     fn enter(&mut self, now: Now, view: &View, stage: Stage, out: &mut Effects) {
         // The trial after an election is cheap to repeat. All other stages get the vote timeout, for slow disks.
         let is_election_trial = stage == Stage::Trial && !self.goals.as_primary;
-        let patience_ms = if is_election_trial { self.trial_ms } else { self.timing.vote_timeout_ms };
+        let timeout_ms = if is_election_trial { self.trial_ms } else { self.timing.vote_timeout_ms };
         let Some(run) = &mut self.run else { return };
         let keep_own = matches!(stage, Stage::Promise | Stage::Accept);
         run.stage = stage;
@@ -188,7 +188,7 @@ impl Campaign {
         run.answered = run.yes.clone();
         run.no.clear();
         run.gather_until = now.elapsed.plus(self.timing.gather_timeout_ms);
-        run.deadline = now.elapsed.plus(patience_ms);
+        run.deadline = now.elapsed.plus(timeout_ms);
         run.resend_at = next_resend_at(now, &self.timing);
         if stage == Stage::Promise {
             self.begin_restart_wait(now, view);
@@ -282,7 +282,7 @@ impl Campaign {
         match run.accepted.clone().map_or_else(|| self.own_proposal(view, &run), |(_, accepted)| Ok(accepted)) {
             Ok(proposal) => {
                 if run.accepted.is_none() {
-                    out.tell(Note::Proposed { view: proposal.clone() });
+                    out.notify(Note::Proposed { view: proposal.clone() });
                 }
                 self.run = Some(Run { proposal: Some(proposal), ..run });
                 self.enter(now, view, Stage::AcceptSelf, out)
@@ -330,7 +330,7 @@ impl Campaign {
         assert!(view.is_quorum(&run.yes), "only a quorum decides a view (R-14)");
         assert_eq!(run.stage, Stage::Accept, "only acceptances decide a view (R-14)");
         let decision = &self.decided.insert(run.close(now.elapsed, self.goals.since, view)).decision;
-        out.tell(Note::Learnt { view: next.clone() });
+        out.notify(Note::Learnt { view: next.clone() });
         let concerned: BTreeSet<Peer> = view.voters().chain(next.voters()).chain(self.goals.newcomers()).collect();
         for peer in concerned.iter().filter(|peer| peer.address != self.me.address) {
             let decision = if next.is_primary(peer) { Some(decision.clone()) } else { None };
@@ -362,9 +362,9 @@ impl Campaign {
         self.outbid_tries = 0;
         self.retry_at = None;
         if let Some(peer) = std::mem::take(&mut self.goals).replica {
-            out.tell(Note::AddFailed { view: view.number, peer });
+            out.notify(Note::AddFailed { view: view.number, peer });
         }
-        out.tell(Note::CampaignFailed { view: view.number, cannot_lead, reason: reason.to_owned() });
+        out.notify(Note::CampaignFailed { view: view.number, cannot_lead, reason: reason.to_owned() });
     }
 
     /// a primary retries with a higher round after a random wait. For other candidates, the election schedules
@@ -399,7 +399,7 @@ impl Campaign {
         self.view = Some(view.clone());
         self.run = None;
         if let Some(closed) = self.decided.take().filter(|closed| closed.previous.number.next() == view.number) {
-            out.tell(Note::Decided { view: view.number, decision: closed.when_in_force(now.elapsed) });
+            out.notify(Note::Decided { view: view.number, decision: closed.when_in_force(now.elapsed) });
         }
         self.round = 0;
         self.keeps_view_until = None;
@@ -438,7 +438,7 @@ impl Machine for Campaign {
             Input::Note(Note::AddReplica { view, peer, locked_at }) => {
                 let known = self.view_if_replica(view);
                 if known.is_none_or(|known| known.seat(&peer.voter).is_some()) {
-                    return out.tell(Note::AddFailed { view, peer });
+                    return out.notify(Note::AddFailed { view, peer });
                 }
                 self.goals.add_replica(now, peer, locked_at);
                 self.pursue(now, out)

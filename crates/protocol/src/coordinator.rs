@@ -218,7 +218,7 @@ impl Coordinator {
                 pending.requests.push(request);
             } else {
                 let answer = Answer::Failed(OperationError::KeyReused);
-                out.tell(Note::AnswerWhenConfirmed { request, answer });
+                out.notify(Note::AnswerWhenConfirmed { request, answer });
             }
         } else if let Some(pending) = self.queue.with_key(&operation.owner) {
             let is_same = pending.operation.proof == operation.proof
@@ -267,7 +267,7 @@ impl Coordinator {
             };
             // The store may be out of date: a later primary may have changed the message of a repeated post.
             for request in pending.requests {
-                out.tell(Note::AnswerWhenConfirmed { request, answer: answer.clone() });
+                out.notify(Note::AnswerWhenConfirmed { request, answer: answer.clone() });
             }
         }
         self.validate(out);
@@ -399,7 +399,7 @@ impl Coordinator {
             Phase::HandingOver { .. } if self.campaign_until.is_some() => {}
             Phase::HandingOver { to, leaves, since } => {
                 self.campaign_until = Some(now.elapsed.plus(self.timing.vote_timeout_ms.max(1)));
-                out.tell(Note::HandOverNow { view: self.view_number(), to, leaves, since });
+                out.notify(Note::HandOverNow { view: self.view_number(), to, leaves, since });
             }
         }
     }

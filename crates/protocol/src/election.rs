@@ -130,7 +130,7 @@ impl Election {
             let (number, primary) = (view.number, view.primary);
             out.log(format!("election in view {number}: this node campaigns to replace node {primary}: {why}"));
         }
-        out.tell(Note::Campaign { view: view.number, suspicion });
+        out.notify(Note::Campaign { view: view.number, suspicion });
     }
 
     /// A higher replica cannot lead, or is unreachable.

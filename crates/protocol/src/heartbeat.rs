@@ -191,14 +191,14 @@ impl Heartbeats {
         self.answered_at = now.elapsed;
         self.lacks_entries = is_listed && !self.is_witness() && self.log_end < index;
         self.end_outage();
-        out.tell(Note::CommitSeen { index, hash });
+        out.notify(Note::CommitSeen { index, hash });
         if !is_listed && self.is_witness() {
             // ask only after an answer. A witness that cannot hear the primary would be listed and set offline in
             // a loop.
             out.send(&from.address, PeerMessage::ListMe { view });
         }
         if std::mem::take(&mut self.suspected) {
-            out.tell(Note::Trusted { view });
+            out.notify(Note::Trusted { view });
         }
     }
 
@@ -233,7 +233,7 @@ impl Heartbeats {
         let saw_start = self.has_seen_service && sign != Symptom::SteppedDown;
         let new = Suspicion { sign, served_at: last, saw_start, noticed_at: now.elapsed };
         let Suspicion { served_at, saw_start, .. } = *self.first_suspicion.get_or_insert(new);
-        out.tell(Note::Suspected { view: view.number, suspicion: Suspicion { served_at, saw_start, ..new } });
+        out.notify(Note::Suspected { view: view.number, suspicion: Suspicion { served_at, saw_start, ..new } });
     }
 
     fn end_outage(&mut self) {
@@ -268,7 +268,7 @@ impl Heartbeats {
                 out.send(&from.address, PeerMessage::Removed { incarnation: from.incarnation });
             }
         } else if from.voter.node().is_none() && view.seat(&from.voter).is_none() {
-            out.tell(Note::AddWitness { view: view.number, peer: from.clone() });
+            out.notify(Note::AddWitness { view: view.number, peer: from.clone() });
         }
     }
 
@@ -356,7 +356,7 @@ impl Heartbeats {
         for (voter, status) in self.heard.iter_mut().filter(|(voter, _)| silent.contains(voter)) {
             let ms = now.elapsed.since(status.heard_at);
             status.heard_at = now.elapsed; // Report again only after another timeout.
-            out.tell(Note::Silent { view: view.number, voter: voter.clone(), ms });
+            out.notify(Note::Silent { view: view.number, voter: voter.clone(), ms });
         }
     }
 }

@@ -93,7 +93,7 @@
 //!
 //! - Types: [`ids`], [`view`], [`member`], [`change`], [`log`], [`operation`], [`operator`], [`message`], [`version`],
 //!   [`client_request`], [`wire`].
-//! - Framework: [`machine`], [`storage`], [`route`], [`node`], [`walls`].
+//! - Framework: [`machine`], [`storage`], [`route`], [`node`], [`panic_boundaries`].
 //! - Writes: [`lock`], [`replica`], [`coordinator`], [`store`].
 //! - Reads and events: [`read`], [`feed`].
 //! - Failures: [`heartbeat`], [`election`], [`campaign`]. Slow machines: [`delay`], [`probation`].
@@ -131,6 +131,7 @@ pub mod node;
 pub mod operation;
 pub mod operator;
 pub mod outlook;
+pub mod panic_boundaries;
 pub mod probation;
 pub mod read;
 pub mod replica;
@@ -145,7 +146,6 @@ mod testing;
 pub mod verify;
 pub mod version;
 pub mod view;
-pub mod walls;
 pub mod wire;
 
 pub use lockstep_chat::types::{packed, page};

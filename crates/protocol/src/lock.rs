@@ -201,7 +201,7 @@ impl LockTable {
             }
             claim.held += 1;
         }
-        out.tell(Note::Granted { owner });
+        out.notify(Note::Granted { owner });
     }
 
     /// Releases the owner's locks, and promotes the waiters of each resource in order.

@@ -247,7 +247,7 @@ impl Effects {
         self.push(Effect::Send { to: to.clone(), message });
     }
 
-    pub fn tell(&mut self, note: Note) {
+    pub fn notify(&mut self, note: Note) {
         self.push(Effect::Tell(note));
     }
 
@@ -264,7 +264,7 @@ impl Effects {
     }
 
     pub fn release(&mut self, owners: impl IntoIterator<Item = LockOwner>) {
-        owners.into_iter().for_each(|owner| self.tell(Note::Release { owner }));
+        owners.into_iter().for_each(|owner| self.notify(Note::Release { owner }));
     }
 
     pub fn log(&mut self, text: impl Into<String>) {

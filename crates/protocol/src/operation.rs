@@ -112,7 +112,7 @@ pub enum OperationError {
     /// This `Refusal` comes from `lockstep_chat`. It is unrelated to `message::Refusal`, a replica's no vote.
     #[error("{0}")]
     Refused(Refusal),
-    /// The read or the validation panicked, and a `Wall` caught it. As with `Overloaded`, this try had no effect.
+    /// The read or the validation panicked, and a `PanicBoundary` caught it. As with `Overloaded`, this try had no effect.
     #[error("a bug in Lockstep has ended this request; the admins are told, and the log of the primary has the cause")]
     Panicked,
 }

@@ -1,6 +1,6 @@
-//! A wall keeps a panic within one piece of work. `docs/internals/walls.md` has the rules.
+//! A panic boundary keeps a panic within one piece of work. `docs/internals/panic-boundaries.md` has the rules.
 //!
-//! The walls stand only after [`raise`], which a server calls. So they hide no bug from a test, the simulator or a fuzzer.
+//! The panic boundaries stand only after [`raise`], which a server calls. So they hide no bug from a test, the simulator or a fuzzer.
 //!
 //! Not here: the hook that ends the process after any other panic (`src/panics.rs`).
 
@@ -13,14 +13,14 @@ use std::sync::{Mutex, MutexGuard, OnceLock};
 use std::task::Poll;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Wall {
+pub enum PanicBoundary {
     Request,
     Stream,
     Job,
     Read,
     Validation,
     Index,
-    /// This wall is a child process.
+    /// This panic boundary is a child process.
     Decoder,
 }
 
@@ -34,7 +34,7 @@ pub type Planter = fn(&str, &dyn Debug);
 static RAISED: OnceLock<Planter> = OnceLock::new();
 
 thread_local! {
-    static CURRENT: Cell<Option<Wall>> = const { Cell::new(None) };
+    static CURRENT: Cell<Option<PanicBoundary>> = const { Cell::new(None) };
 }
 
 pub fn raise(planter: Planter) {
@@ -51,12 +51,12 @@ pub fn plant(place: &str, subject: &dyn Debug) {
     }
 }
 
-/// The wall that would catch a panic of this thread now.
-pub fn current() -> Option<Wall> {
+/// The panic boundary that would catch a panic of this thread now.
+pub fn current() -> Option<PanicBoundary> {
     CURRENT.get()
 }
 
-impl Wall {
+impl PanicBoundary {
     /// In the order of the variants.
     pub const NAMES: [&str; 7] = ["request", "stream", "job", "read", "validation", "index", "decoder"];
 
@@ -69,7 +69,7 @@ impl Wall {
         catch_unwind(AssertUnwindSafe(work)).map_err(|_| Panicked)
     }
 
-    /// A task that `work` spawns is outside of the wall.
+    /// A task that `work` spawns is outside of the panic boundary.
     pub fn around<F: Future>(self, mut work: Pin<&mut F>) -> impl Future<Output = Result<F::Output, Panicked>> {
         poll_fn(move |context| match self.catch(|| work.as_mut().poll(context)) {
             Ok(polled) => polled.map(Ok),
@@ -88,13 +88,13 @@ impl Wall {
     }
 }
 
-/// The wall of the caller. It is the current one again after a drop.
-pub struct Outer(Option<Wall>);
+/// The panic boundary of the caller. It is the current one again after a drop.
+pub struct Outer(Option<PanicBoundary>);
 
 impl Outer {
     #[inline]
-    fn enter(wall: Option<Wall>) -> Self {
-        Self(CURRENT.replace(wall))
+    fn enter(boundary: Option<PanicBoundary>) -> Self {
+        Self(CURRENT.replace(boundary))
     }
 
     /// Runs a callback of the caller.
@@ -111,7 +111,7 @@ impl Drop for Outer {
     }
 }
 
-/// Runs a part of the core. A panic in it ends the process, also below a wall.
+/// Runs a part of the core. A panic in it ends the process, also below a panic boundary.
 pub fn halting<T>(work: impl FnOnce(&Outer) -> T) -> T {
     work(&Outer::enter(None))
 }
@@ -141,16 +141,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_wall_hides_no_panic_from_a_test() {
-        assert!(catch_unwind(|| Wall::Read.catch(|| panic!("planted"))).is_err());
+    fn a_boundary_hides_no_panic_from_a_test() {
+        assert!(catch_unwind(|| PanicBoundary::Read.catch(|| panic!("planted"))).is_err());
     }
 
     #[test]
-    fn the_core_is_outside_of_its_callers_wall_but_a_callback_is_within() {
-        let _outer = Outer::enter(Some(Wall::Read));
+    fn the_core_is_outside_of_its_callers_boundary_but_a_callback_is_within() {
+        let _outer = Outer::enter(Some(PanicBoundary::Read));
 
-        assert_eq!(halting(|outer| [current(), outer.run(current), current()]), [None, Some(Wall::Read), None]);
-        assert_eq!(current(), Some(Wall::Read));
+        assert_eq!(
+            halting(|outer| [current(), outer.run(current), current()]),
+            [None, Some(PanicBoundary::Read), None]
+        );
+        assert_eq!(current(), Some(PanicBoundary::Read));
     }
 
     #[test]

@@ -222,7 +222,7 @@ impl Reads {
         }
         // Again after a while: the campaign may have been outbid.
         self.finish_requested = Some((view, now.elapsed.plus(self.setup.timing.heartbeat_timeout_ms)));
-        out.tell(Note::ChangeView { view, reasons: vec![Reason::Unfinished { voter: voter.clone() }] });
+        out.notify(Note::ChangeView { view, reasons: vec![Reason::Unfinished { voter: voter.clone() }] });
     }
 
     fn finish_round(&mut self, now: Now, view: &View, place: usize, out: &mut Effects) {

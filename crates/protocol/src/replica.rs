@@ -165,15 +165,15 @@ impl Replica {
         out.log(format!("view {}: {}", view.number, describe(&view)));
         if self.diverged && !view.lists(&self.me) {
             self.diverged = false;
-            out.tell(Note::Diverged); // First, so that the joiner asks only once, for all data.
+            out.notify(Note::Diverged); // First, so that the joiner asks only once, for all data.
         }
-        out.tell(Note::ViewChanged { view: view.clone() });
+        out.notify(Note::ViewChanged { view: view.clone() });
         self.reset_locks(&view, out);
         if view.is_primary(&self.me) && may_lead {
             self.lead(view, out);
         } else if view.is_primary(&self.me) {
             // the view may have been meant for an earlier process with a newer disk.
-            out.tell(Note::NotServing { view: view.number, can_lead: true });
+            out.notify(Note::NotServing { view: view.number, can_lead: true });
         }
         for input in std::mem::take(&mut self.deferred) {
             self.on_input(now, input, out);
@@ -185,7 +185,7 @@ impl Replica {
         let tail = self.entries_to_inherit();
         let last_timestamp =
             tail.iter().filter_map(|entry| entry.last_timestamp()).fold(self.slots.last_timestamp, Ord::max);
-        out.tell(Note::Lead { view, tail, committed: self.slots.committed, last_timestamp });
+        out.notify(Note::Lead { view, tail, committed: self.slots.committed, last_timestamp });
     }
 
     /// Holds back a message of a later view.
@@ -241,27 +241,27 @@ impl Replica {
     /// whether a later view is known or accepted, in memory or on disk.
     fn on_ask_accepted(&self, view: ViewNumber, session: SessionId, out: &mut Effects) {
         let accepted = self.accepted.is_some() || self.adopting.is_some() || self.view_number() != view;
-        out.tell(Note::HasAccepted { view, session, accepted })
+        out.notify(Note::HasAccepted { view, session, accepted })
     }
 
     /// Section 9: puts the recovered state into force. The primary's role does not survive a restart (section 2).
     fn start(&mut self, out: &mut Effects) {
         let members = std::mem::take(&mut self.members);
         if !members.is_empty() {
-            out.tell(Note::Members { members });
-            out.tell(Note::Version { version: self.version });
+            out.notify(Note::Members { members });
+            out.notify(Note::Version { version: self.version });
         }
         let Some(view) = self.view.clone() else { return };
-        out.tell(Note::ViewChanged { view: view.clone() });
+        out.notify(Note::ViewChanged { view: view.clone() });
         self.log_position(out);
         self.reset_locks(&view, out);
         if view.is_primary(&self.me) {
-            out.tell(Note::NotServing { view: view.number, can_lead: true });
+            out.notify(Note::NotServing { view: view.number, can_lead: true });
         }
     }
 
     fn log_position(&self, out: &mut Effects) {
-        out.tell(Note::LogPosition { log_end: self.slots.end().0, committed: self.slots.committed })
+        out.notify(Note::LogPosition { log_end: self.slots.end().0, committed: self.slots.committed })
     }
 }
 

@@ -28,9 +28,9 @@ use crate::change::Reason;
 use crate::ids::{Hash, Index, Timestamp, ViewNumber};
 use crate::log::{Batch, Entry};
 use crate::operation::{Operation, OperationError};
+use crate::panic_boundaries::{self, PanicBoundary, Panicked};
 use crate::storage::Verdict;
 use crate::version::FIRST;
-use crate::walls::{self, Panicked, Wall};
 use answers::NewKeys;
 use lockstep_chat::files::recovery;
 use lockstep_chat::table::keys::{LAST_OF_VERSION_9, LAST_OF_VERSION_11};
@@ -107,7 +107,7 @@ pub fn apply<K: ReadKv>(kv: &K, state: &State, entry: &Entry, marked: &[usize], 
                     continue;
                 }
 
-                walls::plant("apply", action);
+                panic_boundaries::plant("apply", action);
                 let outcome = applier.apply(&mut changes, hints, (&owner.user, logged.at), action)?;
                 let first = StoredOutcome::of(&changes, action, &outcome)?;
                 new_keys.put(&mut changes, keys::stored_key(owner), first);
@@ -181,7 +181,8 @@ pub fn validate<K: ReadKv>(kv: &K, operations: &[Operation], hints: &Hints) -> R
     let version = version(kv)?;
 
     let verdict = |operation| {
-        let validated = Wall::Validation.catch(|| validate_one(&store, &mut authorizer, hints, version, operation));
+        let validated =
+            PanicBoundary::Validation.catch(|| validate_one(&store, &mut authorizer, hints, version, operation));
         validated.unwrap_or_else(|Panicked| {
             authorizer = Authorizer::with_hints(&store, hints);
             Ok(Verdict::Failed(OperationError::Panicked))
@@ -198,7 +199,7 @@ fn validate_one(
     operation: &Operation,
 ) -> Result<Verdict> {
     let Operation { owner, action, proof } = operation;
-    walls::plant("validation", action);
+    panic_boundaries::plant("validation", action);
 
     // The permission is checked first, also for a repeated request.
     if let Err(refusal) = Failure::separate_fatal(authorizer.check_action((&owner.user, *proof), action))? {
@@ -223,19 +224,19 @@ fn validate_one(
 
 pub fn query<K: ReadKv>(kv: &K, query: &Query) -> Result<Result<Found, OperationError>> {
     let read = || {
-        walls::plant("read", query);
+        panic_boundaries::plant("read", query);
         lockstep_chat::query(kv, query)
     };
 
-    match within_wall(kv, read) {
+    match within_boundary(kv, read) {
         Ok(found) => Ok(Failure::separate_fatal(found)?.map_err(Into::into)),
         Err(Panicked) => Ok(Err(OperationError::Panicked)),
     }
 }
 
 /// A read changes nothing but the memo.
-pub fn within_wall<T>(kv: &dyn ReadKv, read: impl FnOnce() -> T) -> Result<T, Panicked> {
-    let result = Wall::Read.catch(read);
+pub fn within_boundary<T>(kv: &dyn ReadKv, read: impl FnOnce() -> T) -> Result<T, Panicked> {
+    let result = PanicBoundary::Read.catch(read);
     if result.is_err()
         && let Some(memo) = kv.memo()
     {

@@ -4,7 +4,7 @@
 //! backups stay), `writer`, `reader`, and `access` (the records beside the backups).
 //!
 //! Not here: the content of a backup (`src/backup` of the program), and the choice of the machine that makes it
-//! (`lockstep_gateway::upkeep::backups`).
+//! (`lockstep_gateway::maintenance::backups`).
 
 mod access;
 mod catalog;
@@ -24,6 +24,6 @@ pub use error::Error;
 pub use folder::require_space;
 pub use keys::{PublicKey, RecoveryKey};
 pub use objects::PART_BYTES_MAX;
-pub use place::{Place, Repository};
+pub use place::{BackupLocation, Repository};
 pub use reader::{BackupName, Reader};
 pub use writer::Writer;

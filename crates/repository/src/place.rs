@@ -13,14 +13,14 @@ use std::path::PathBuf;
 const TESTS: &str = "tests";
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Place {
+pub enum BackupLocation {
     /// An absolute path.
     Folder(PathBuf),
     Bucket(BucketSettings),
 }
 
 /// Shows no credentials.
-impl fmt::Display for Place {
+impl fmt::Display for BackupLocation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Folder(path) => path.display().fmt(f),
@@ -39,15 +39,17 @@ enum Backend {
 
 impl Repository {
     /// Touches neither disk nor network.
-    pub fn new(place: &Place, policy: &Policy) -> Result<Self, Error> {
+    pub fn new(place: &BackupLocation, policy: &Policy) -> Result<Self, Error> {
         Self::with_id(place, None, policy)
     }
 
     /// A folder counts as prepared only if it has this id. A bucket needs none, because no mount can hide it.
-    pub fn with_id(place: &Place, id: Option<u64>, policy: &Policy) -> Result<Self, Error> {
+    pub fn with_id(place: &BackupLocation, id: Option<u64>, policy: &Policy) -> Result<Self, Error> {
         Ok(Self(match place {
-            Place::Folder(path) => Backend::Folder(Folder { path: path.as_path().into(), id }),
-            Place::Bucket(settings) => Backend::Bucket(Bucket::new(settings, policy).map_err(Error::Address)?.into()),
+            BackupLocation::Folder(path) => Backend::Folder(Folder { path: path.as_path().into(), id }),
+            BackupLocation::Bucket(settings) => {
+                Backend::Bucket(Bucket::new(settings, policy).map_err(Error::Address)?.into())
+            }
         }))
     }
 

@@ -21,7 +21,7 @@ impl Team {
     }
 
     fn repository(&self) -> Repository {
-        Repository::new(&Place::Folder(self.folder.path().into()), &Default::default()).expect("a repository")
+        Repository::new(&BackupLocation::Folder(self.folder.path().into()), &Default::default()).expect("a repository")
     }
 
     fn objects(&self) -> Vec<PathBuf> {

@@ -3,7 +3,7 @@
 use crate::SetupError;
 use crate::known_nodes::KnownNodes;
 use lockstep_actors::storage::guard::RESERVE;
-use lockstep_gateway::upkeep::contacts::Contacts;
+use lockstep_gateway::maintenance::contacts::Contacts;
 use lockstep_net::tls::Certified;
 use lockstep_settings::{Changes, Settings};
 use nix::unistd::geteuid;

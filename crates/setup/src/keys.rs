@@ -5,7 +5,7 @@
 use crate::authority::{Authority, Signer};
 use crate::folder::{AUTHORITY, AUTHORITY_KEY, Folder, read};
 use crate::{SetupError, generate_secret};
-use lockstep_gateway::upkeep::rotation::Step;
+use lockstep_gateway::maintenance::rotation::Step;
 use lockstep_settings::Secret;
 use serde::{Deserialize, Serialize};
 

@@ -1,6 +1,6 @@
 //! The part of one machine in the replacement of the cluster's secret and certificate authority.
 //!
-//! Not here: the order of the steps (`lockstep_gateway::upkeep::rotation`), and their effect on the files (`keys.rs`).
+//! Not here: the order of the steps (`lockstep_gateway::maintenance::rotation`), and their effect on the files (`keys.rs`).
 
 #![expect(deprecated, reason = "the library prefers post-quantum keys, but the peers' TLS has none either")]
 
@@ -13,9 +13,9 @@ use age::secrecy::ExposeSecret;
 use age::x25519::{Identity, Recipient};
 use data_encoding::BASE64;
 use lockstep_actors::wall_clock::now_s;
+use lockstep_gateway::maintenance::machines::listed_processes;
+use lockstep_gateway::maintenance::rotation::{Next, Rotation, Step};
 use lockstep_gateway::service::ClientService;
-use lockstep_gateway::upkeep::machines::listed_processes;
-use lockstep_gateway::upkeep::rotation::{Next, Rotation, Step};
 use lockstep_net::RELOAD_INTERVAL;
 use lockstep_settings::Settings;
 use std::time::Duration;
@@ -65,7 +65,7 @@ impl Rotator<'_> {
             next(rotation)
         };
 
-        match self.service.change_vault(check_in).await? {
+        match self.service.change_metadata(check_in).await? {
             Next::Wait => {}
             Next::Generate => {
                 let keys = Keys::generate()?;
@@ -74,11 +74,11 @@ impl Rotator<'_> {
                         rotation.distribute(&listed, now_s, |public_key| encrypt(&keys, public_key));
                     }
                 };
-                self.service.change_vault(distribute).await?;
+                self.service.change_metadata(distribute).await?;
             }
             Next::Take(step, ciphertext) => {
                 self.take(step, &decrypt(&ciphertext, &identity)?).await?;
-                self.service.change_vault(|rotation: &mut Rotation| rotation.complete(step, &ciphertext)).await?;
+                self.service.change_metadata(|rotation: &mut Rotation| rotation.complete(step, &ciphertext)).await?;
             }
             Next::Finish => {
                 forget_codes(&self.service).await?; // The removed machine could make join codes until now.
@@ -87,7 +87,7 @@ impl Rotator<'_> {
                         *rotation = Rotation::default();
                     }
                 };
-                self.service.change_vault(finish).await?;
+                self.service.change_metadata(finish).await?;
             }
         }
         Ok(())
@@ -98,7 +98,7 @@ impl Rotator<'_> {
         if step == Step::Retire {
             let mut retired = self.folder.keys()?.secrets;
             retired.retain(|secret| !new.secrets.contains(secret));
-            self.service.keep_seals_of(&retired).await?;
+            self.service.keep_token_keys(&retired).await?;
         }
 
         self.folder.take_step(step, new, host_of(self.settings.node_address().as_str()))?;

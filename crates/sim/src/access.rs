@@ -43,7 +43,7 @@ impl Access {
     }
 
     /// Whether callers must prove their names after this entry.
-    pub fn is_closed(&self, at: Index) -> bool {
+    pub fn has_accounts(&self, at: Index) -> bool {
         self.closed.is_some_and(|closed| closed <= at)
     }
 
@@ -175,7 +175,7 @@ impl Access {
 
     /// Whether the user may change channels after this entry.
     pub fn manages(&self, user: &UserName, at: Index) -> bool {
-        !self.is_closed(at) || self.is_admin(user, at)
+        !self.has_accounts(at) || self.is_admin(user, at)
     }
 
     /// Whether the user was an admin after this entry. The first user is the only one.
@@ -194,7 +194,7 @@ impl Access {
             }
             Refusal::ChannelArchived(channel) => self.was_archived_since(channel, floor),
             Refusal::NotCreated(_) => self.closed.is_some(),
-            Refusal::ClusterOpen => !self.is_closed(floor),
+            Refusal::ClusterOpen => !self.has_accounts(floor),
             Refusal::UserNotFound(name) => was_missing(name),
             Refusal::UserExists(name) => self.accounts.contains_key(name),
             // The first user is the only admin, and creates the private channel.

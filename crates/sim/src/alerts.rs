@@ -16,7 +16,7 @@ mod steps;
 
 use crate::team::Team;
 use lockstep_chat::{
-    ActOnAlert, Action, AlertAct, AlertActor, AlertId, AlertTask, AlertsAnswer, AnswerKind, ChannelName, DeviceNews,
+    ActOnAlert, Action, AlertAct, AlertActor, AlertId, AlertTask, AlertsAnswer, AnswerKind, ChannelName, DeviceUpdate,
     DueTimer, EscalationPolicy, Feature, OnCallChange, OnCallNote, Outcome, RingDeviceId, ShiftOverride, SourceId,
     StepTarget, TeamId, Timestamp, UserName,
 };
@@ -163,7 +163,7 @@ impl Alerts {
             Action::ChangeOnCallTeam(changed) => self.change_team(changed.team, &changed.change),
             Action::ChangePager(changed) => self.change_devices(changed, RingDeviceId(id)),
             Action::NoteOnCall(noted) => match &*noted.note {
-                OnCallNote::Device { user, device, news: DeviceNews::Gone, .. } => self.lose_device(user, *device),
+                OnCallNote::Device { user, device, news: DeviceUpdate::Gone, .. } => self.lose_device(user, *device),
                 OnCallNote::Delivery(delivery) => self.deliver(delivery),
                 OnCallNote::Device { .. } | OnCallNote::SourceError { .. } => {}
             },

@@ -214,9 +214,9 @@ draws! { d;
         d.act_as(&d.newcomer());
         chat::UseJoinLink { nonce: d.join_link().nonce, password: d.password() }
     },
-    WriteVault {
-        name: d.pick(&[chat::VaultName::Bucket, chat::VaultName::Settings, chat::VaultName::Directory]),
-        replaces: d.revision(Kind::WriteVault),
+    WriteMetadata {
+        name: d.pick(&[chat::MetadataName::Bucket, chat::MetadataName::Settings, chat::MetadataName::Directory]),
+        replaces: d.revision(Kind::WriteMetadata),
         content: d.content(),
     },
     ChangeSignIn = d.sign_in_change(),
@@ -280,7 +280,7 @@ draws! { d;
     },
     SetReminder { id: d.message()?, due_at: d.maybe_time() },
     SaveDraft {
-        place: chat::DraftPlace { channel: d.busy_channel(), thread: d.revision(Kind::Post) }.into(),
+        place: chat::DraftLocation { channel: d.busy_channel(), thread: d.revision(Kind::Post) }.into(),
         text: d.mostly().then(|| d.text()),
         replaces: d.revision(Kind::SaveDraft),
     },

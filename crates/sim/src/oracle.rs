@@ -422,7 +422,7 @@ impl Oracle {
         let OpenConversation { channel, opening } = open;
         let members = &opening.members;
         let is_there = self.has_channel(channel, index);
-        let is_possible = self.access.is_closed(index)
+        let is_possible = self.access.has_accounts(index)
             && members.iter().all(|member| self.access.has_account(member, index))
             && (!is_there || channel.is_direct());
         if !is_possible {

@@ -379,7 +379,7 @@ impl Stage {
         let Node { me, process: Some(process), .. } = &mut self.nodes[node] else { return Ok(()) };
         match effect {
             Effect::Send { to, message } => self.send(node, &to, message)?,
-            Effect::Tell(note) => self.tell(node, note)?,
+            Effect::Tell(note) => self.notify(node, note)?,
             Effect::Storage(request) => process.disk_queue.push_back(request),
             Effect::Answer { request, answer } => {
                 self.observer().answered(node, request, &answer)?;
@@ -411,7 +411,7 @@ impl Stage {
         Ok(())
     }
 
-    fn tell(&mut self, node: usize, note: Note) -> Checked {
+    fn notify(&mut self, node: usize, note: Note) -> Checked {
         self.observer().note(node, &note)?;
         match &note {
             Note::ViewChanged { view } => self.happened.push((node, Observation::Acts(view.clone()))),

@@ -99,7 +99,7 @@ pub(crate) struct Team {
     pub(crate) version: u16,
     /// The primary's clock at the operation that is being applied.
     pub(crate) wall: Timestamp,
-    is_closed: bool,
+    has_accounts: bool,
     allows_assistants: bool,
     people: BTreeMap<UserName, people::Person>,
     /// Also those that have ended.
@@ -116,11 +116,11 @@ impl Team {
     /// Whether the primary must let this operation into the log.
     pub(crate) fn accepts(&self, Operation { owner, action, proof }: &Operation, now: Timestamp) -> bool {
         let user = &owner.user;
-        let is_open = !self.is_closed && matches!(action.right(), Right::Write | Right::Post(_));
+        let is_open = !self.has_accounts && matches!(action.right(), Right::Write | Right::Post(_));
         let is_known = *proof == Proof::Operator || self.has_access(user, now) || is_open;
         let may_remove = !matches!(action, Action::RemoveChannel(removed) if !self.manages(user, &removed.channel));
         // Only validation refuses this, so `change` does not know the rule.
-        let needs_channel = self.is_closed && Feature::ExplicitChannels.is_in(self.version);
+        let needs_channel = self.has_accounts && Feature::ExplicitChannels.is_in(self.version);
         let may_post = match action {
             Action::Post(post) => !needs_channel || self.exists(&post.channel),
             Action::RichPost(rich) => !needs_channel || self.exists(&rich.post.channel),
@@ -154,7 +154,7 @@ impl Team {
         need(!is_for_admins || *by == UserName::operator() || self.is_admin(by))?;
 
         match action {
-            Action::CloseCluster(_) => self.is_closed = true,
+            Action::CloseCluster(_) => self.has_accounts = true,
             Action::ChangeTeam(_) => self.allows_assistants = true,
             Action::AddUser(new) => self.add_person(&new.user, new.is_admin)?,
             Action::AddGuest(new) => {
@@ -195,7 +195,7 @@ impl Team {
             Action::Post(post) => self.post(by, at, post)?,
             Action::RichPost(rich) => {
                 if let Some(ticket) = rich.ticket() {
-                    self.send_scheduled(at, ticket, rich.next_turn())?;
+                    self.send_scheduled(at, ticket, rich.next_occurrence())?;
                 }
                 self.post(by, at, &rich.post)?;
             }

@@ -102,17 +102,17 @@ impl Uploads {
             bytes_max,
         };
         self.all.insert(id, upload);
-        self.keep_share(index, id, bytes_max / 4);
+        self.keep_quota(index, id, bytes_max / 4);
         true
     }
 
-    /// Keeps the file `newest`, and as many of its user's latest unattached files as fit into the share.
-    fn keep_share(&mut self, index: Index, newest: FileId, share_bytes: u64) {
+    /// Keeps the file `newest`, and as many of its user's latest unattached files as fit into the quota.
+    fn keep_quota(&mut self, index: Index, newest: FileId, quota_bytes: u64) {
         let (user, mut bytes) = (self.all[&newest].user.clone(), 0);
         for (id, upload) in self.all.iter_mut().rev() {
             if upload.user == user && upload.message.is_none() && upload.is_there(index) {
                 bytes += u64::from(upload.info.bytes);
-                upload.removed = if bytes > share_bytes && *id != newest { Some(index) } else { None };
+                upload.removed = if bytes > quota_bytes && *id != newest { Some(index) } else { None };
             }
         }
     }
@@ -224,7 +224,7 @@ impl Uploads {
                     Some(_) => false,
                     None => upload.user != *user, // Only the uploader may extend or attach a file.
                 };
-                let is_draft = access.is_closed(Index(u64::MAX)) && self.is_foreign_draft(*id, user, floor);
+                let is_draft = access.has_accounts(Index(u64::MAX)) && self.is_foreign_draft(*id, user, floor);
                 is_unavailable
                     || is_draft
                     || upload.removed.is_some()

@@ -31,7 +31,7 @@ use lockstep_parse::json_guard;
 use lockstep_parse::slack::parameters::Parameters;
 use lockstep_protocol::feed::FeedEvent;
 use lockstep_protocol::operation::OperationError;
-use lockstep_protocol::walls::Wall;
+use lockstep_protocol::panic_boundaries::PanicBoundary;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
@@ -134,7 +134,8 @@ async fn post_all(
             .filter(|id| id.get().len() <= ID_BYTES_MAX)
             .and_then(|id| json_guard::tree(id.get()))
             .unwrap_or_default();
-        let posted = Wall::Request.try_around(pin!(post(&api, (&caller, &me, &client), &text, claim.budget()))).await;
+        let posted =
+            PanicBoundary::Request.try_around(pin!(post(&api, (&caller, &me, &client), &text, claim.budget()))).await;
         let answer = match posted {
             Ok(json) => {
                 json!({ "ok": true, "reply_to": id, "ts": json["ts"], "text": json["message"]["text"] })

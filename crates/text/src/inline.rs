@@ -3,7 +3,7 @@
 use crate::angles::{angle, literal};
 use crate::letters::{ascii_run, first, is_of_word, last, unescaped, with_signs};
 use crate::links::{bare_link, labelled_link};
-use crate::names::{self, Place};
+use crate::names::{self, Surroundings};
 use crate::parts::{Span, SpanKind};
 use std::ops::Range;
 use std::rc::Rc;
@@ -95,7 +95,7 @@ impl Scanner<'_> {
     }
 
     fn name(&mut self, start: usize) -> Option<usize> {
-        let place = Place {
+        let place = Surroundings {
             before: last(&self.line[..start]),
             is_italic: self.open[UNDERSCORE].is_some(),
             follows_name: self.name_end.is_some_and(|end| end + 1 == start),

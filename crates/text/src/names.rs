@@ -12,7 +12,7 @@ pub fn is_of_handle(byte: u8) -> bool {
 
 /// The surroundings of a name.
 #[derive(Clone, Copy)]
-pub struct Place {
+pub struct Surroundings {
     pub before: char,
     /// Whether an underscore has opened italics that are not closed yet.
     pub is_italic: bool,
@@ -21,7 +21,7 @@ pub struct Place {
 }
 
 /// The mention or channel whose sign begins the text.
-pub fn name(text: &str, Place { before, is_italic, follows_name }: Place) -> Option<Span> {
+pub fn name(text: &str, Surroundings { before, is_italic, follows_name }: Surroundings) -> Option<Span> {
     if is_of_word(before) || (before == '/' && !follows_name) || (before == '_' && !is_italic) {
         return None;
     }

@@ -223,7 +223,7 @@ async fn add(operator: &Operator, name: Option<&str>, flags: &Flags) -> Result<O
     let draft = flags.draft(Settings::default())?;
     let name = draft.name(name)?;
     let rights = flags.rights().for_new_app(&draft)?;
-    let is_limited = is_limited(flags.reach(), operator.read(ReadAccess).await?.is_closed)?;
+    let is_limited = is_limited(flags.reach(), operator.read(ReadAccess).await?.has_accounts)?;
 
     let settings = draft.settings.clone().stored(&name)?;
     let position = match operator.ask(ReadAccess.into()).await? {

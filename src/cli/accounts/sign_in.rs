@@ -15,9 +15,9 @@ use lockstep_chat::{
 };
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;
+use lockstep_gateway::maintenance::directory::{Directory, SignOnOptions};
 use lockstep_gateway::provisioning;
 use lockstep_gateway::single_sign_on::{CALLBACK, discover};
-use lockstep_gateway::upkeep::directory::{Directory, SignOnOptions};
 use lockstep_outgoing::openid::issuer_url;
 use lockstep_parse::names;
 use serde_json::json;
@@ -192,8 +192,8 @@ impl Command {
 /// Groups that no longer follow the provider pass to the admins.
 async fn set_options(operator: &Operator, options: SignOnOptions) -> Result<(), CommandError> {
     let service = operator.service();
-    if service.read_vault::<Directory>().await?.sign_on != options {
-        service.change_vault(|directory: &mut Directory| directory.sign_on = options.clone()).await?;
+    if service.read_metadata::<Directory>().await?.sign_on != options {
+        service.change_metadata(|directory: &mut Directory| directory.sign_on = options.clone()).await?;
     }
     if options.group_prefix.is_some() {
         return Ok(());
@@ -203,7 +203,7 @@ async fn set_options(operator: &Operator, options: SignOnOptions) -> Result<(), 
 
 pub async fn run(command: &Command, target: &Target) -> Result<Output, CommandError> {
     let operator = &target.operator()?;
-    if !operator.is_closed().await? {
+    if !operator.has_accounts().await? {
         return Err(CommandError::new("the cluster is open, so nobody must sign in; close it with `lockstep auth on`"));
     }
 

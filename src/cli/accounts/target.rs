@@ -19,8 +19,8 @@ pub struct Target {
     #[command(flatten)]
     config: SettingsFile,
     /// Seconds to retry while the cluster is unavailable
-    #[arg(long, value_name = "SECONDS", default_value_t = 30, global = true)]
-    patience: u64,
+    #[arg(long = "patience", value_name = "SECONDS", default_value_t = 30, global = true)]
+    timeout: u64,
     /// Print the answer as JSON
     #[arg(long, global = true)]
     pub json: bool,
@@ -30,7 +30,7 @@ impl Target {
     pub fn operator(&self) -> Result<Operator, CommandError> {
         // Without settings, these commands have ended with exit code 1 since 0.2.0.
         let config = self.config.find().map_err(|failure| CommandError::new(failure.text))?;
-        Operator::new(&config, Duration::from_secs(self.patience))
+        Operator::new(&config, Duration::from_secs(self.timeout))
     }
 
     pub fn config(&self) -> Result<PathBuf, CommandError> {

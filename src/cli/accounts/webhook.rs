@@ -126,7 +126,7 @@ async fn find_channel(operator: &Operator, typed: &str) -> Result<ChannelName, C
         }
         return Ok(known);
     }
-    if operator.is_closed().await? {
+    if operator.has_accounts().await? {
         return Err(private_channels::missing(typed));
     }
 

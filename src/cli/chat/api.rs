@@ -29,8 +29,8 @@ pub struct Target {
     #[arg(long, value_name = "NAME", allow_hyphen_values = true)]
     user: Option<String>,
     /// Seconds to retry while the cluster is unavailable [default: 30; 1 for a read if no gateway is reachable]
-    #[arg(long, value_name = "SECONDS")]
-    pub patience: Option<u64>,
+    #[arg(long = "patience", value_name = "SECONDS")]
+    pub timeout: Option<u64>,
     /// Print the answer as JSON
     #[arg(long)]
     pub json: bool,
@@ -51,14 +51,14 @@ impl Target {
 
     /// A client for writes. It waits for a gateway that is still starting.
     pub fn writer(&self) -> Result<Client, CommandError> {
-        let patience_s = self.patience.unwrap_or(TIMEOUT_S);
+        let timeout_s = self.timeout.unwrap_or(TIMEOUT_S);
         let client = Client::of(Gateway::named_or_default(
             self.gateway.clone().or_else(|| input::variable("LOCKSTEP_GATEWAY")).as_deref(),
         )?);
-        let client = client.patient_for(Duration::from_secs(patience_s)).telling(move |error| {
-            complain(format_args!("lockstep: {}; retrying for {patience_s} s", explain(error)));
+        let client = client.patient_for(Duration::from_secs(timeout_s)).telling(move |error| {
+            complain(format_args!("lockstep: {}; retrying for {timeout_s} s", explain(error)));
         });
-        let client = if self.patience.is_some() { client.ending_on_time() } else { client };
+        let client = if self.timeout.is_some() { client.ending_on_time() } else { client };
         let user = self.user.clone().or_else(|| input::variable("LOCKSTEP_USER"));
         let client = match user.filter(|user| !user.is_empty()) {
             Some(user) => client.as_user(&user)?,
@@ -74,7 +74,7 @@ impl Target {
     /// A client for reads. It fails quickly if no gateway runs, unless `--patience` is given.
     pub fn reader(&self) -> Result<Client, CommandError> {
         let client = self.writer()?;
-        if self.patience.is_some() {
+        if self.timeout.is_some() {
             return Ok(client);
         }
         Ok(client.with_unreachable_timeout(UNREACHABLE_TIMEOUT).telling(|error| {

@@ -19,8 +19,8 @@ use lockstep_api::v1::storage::StorageJson;
 use lockstep_chat::ReadFileUsage;
 use lockstep_client::{Client, Error, call};
 use lockstep_console::typed_path;
-use lockstep_gateway::upkeep::risks;
-use lockstep_gateway::upkeep::{Findings, Stored, problems};
+use lockstep_gateway::maintenance::risks;
+use lockstep_gateway::maintenance::{Findings, Stored, problems};
 use serde_json::{Value, json};
 use std::path::PathBuf;
 use std::time::Duration;
@@ -58,7 +58,7 @@ async fn risks_of(operator: &Operator, stored: &Stored) -> Value {
 
 impl Inspector {
     pub fn new(Connection { config, target }: &Connection) -> Result<Self, CommandError> {
-        let patience = Duration::from_secs(target.patience.unwrap_or(TIMEOUT_S));
+        let timeout = Duration::from_secs(target.timeout.unwrap_or(TIMEOUT_S));
         let gateways = input::variable("LOCKSTEP_GATEWAY");
         let config = match config {
             Some(file) => Some(settings_file::find(file.as_deref(), Wanted::Cluster)?),
@@ -66,7 +66,7 @@ impl Inspector {
             None => settings_file::for_inspection(gateways.as_deref())?,
         };
         let Some(config) = config else { return Ok(Self::Gateways(target.reader()?)) };
-        Ok(Self::PeerPorts(Operator::new(&config, patience)?.into()))
+        Ok(Self::PeerPorts(Operator::new(&config, timeout)?.into()))
     }
 
     /// As `GET /v1/cluster`.

@@ -8,8 +8,8 @@ use crate::settings::{Role, Settings};
 use clap::{Args, Subcommand};
 use lockstep_console::output::{self, complain};
 use lockstep_console::typed_path;
+use lockstep_gateway::maintenance::settings::TeamSettings;
 use lockstep_gateway::outgoing::mail;
-use lockstep_gateway::upkeep::settings::TeamSettings;
 use lockstep_outgoing::mail::{Mailer, Server};
 use lockstep_parse::names;
 use lockstep_setup::folder::Folder;
@@ -17,7 +17,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
 
-const PATIENCE: Duration = Duration::from_secs(3);
+const TIMEOUT: Duration = Duration::from_secs(3);
 
 #[derive(Debug, Args)]
 pub struct Arguments {
@@ -63,7 +63,7 @@ pub async fn run(
 }
 
 async fn team_server(file: &Path) -> Result<Server, CommandError> {
-    let read = async { Ok::<_, CommandError>(Operator::new(file, PATIENCE)?.service().read_vault().await?) };
+    let read = async { Ok::<_, CommandError>(Operator::new(file, TIMEOUT)?.service().read_metadata().await?) };
     let off = |rest: &str| {
         CommandError::new(format!(
             "{}: mail is off{rest}. Run `lockstep set mail`, or set `mail.host` and `mail.from`",

@@ -17,10 +17,10 @@ use clap::Args;
 use lockstep_actors::gateway::{ClientRequest, ClusterReport, GatewayHandle, NodePort};
 use lockstep_chat::{Act, Label};
 use lockstep_console::output::{complain, say};
-use lockstep_gateway::upkeep::chores::Chores;
-use lockstep_gateway::upkeep::machines::{self, Machine, State};
-use lockstep_gateway::upkeep::settings::TeamSettings;
-use lockstep_peer::upkeep::Notice;
+use lockstep_gateway::maintenance::chores::Chores;
+use lockstep_gateway::maintenance::machines::{self, Machine, State};
+use lockstep_gateway::maintenance::settings::TeamSettings;
+use lockstep_peer::maintenance::Notice;
 use lockstep_protocol::ids::{Address, NodeId, Peer, ViewNumber, Voter, WitnessName};
 use lockstep_protocol::operation::Answer;
 use lockstep_protocol::operator::{OperatorAnswer, OperatorRefusal, OperatorRequest};
@@ -39,8 +39,8 @@ pub(super) struct Target {
     #[command(flatten)]
     config: SettingsFile,
     /// How long to wait for the result
-    #[arg(long, value_name = "SECONDS", default_value_t = 60)]
-    patience: u64,
+    #[arg(long = "patience", value_name = "SECONDS", default_value_t = 60)]
+    timeout: u64,
 }
 
 #[derive(Debug, Args)]
@@ -167,7 +167,7 @@ fn data_node(text: &str) -> Result<NodeId, String> {
 
 impl Operator {
     pub(super) fn of(target: &Target) -> Result<Self, CommandError> {
-        Self::new(&target.config.find()?, Duration::from_secs(target.patience))
+        Self::new(&target.config.find()?, Duration::from_secs(target.timeout))
     }
 
     /// A report from the middle of a failover could hide an effect that needs a confirmation.
@@ -233,7 +233,7 @@ impl Operator {
         Ok(())
     }
 
-    /// After a restart, as in a recovery, the data nodes do not list a silent gateway without a vote. The vault may.
+    /// After a restart, as in a recovery, the data nodes do not list a silent gateway without a vote. The cluster metadata may.
     async fn forget_unlisted_gateways(&self, removed: &[Voter]) {
         let report = self.gateway.cluster().await;
         let mut listed = machines::live_gateways(&report);
@@ -284,8 +284,8 @@ impl Operator {
 
     /// Deletes a process's chores, and returns whether it had any.
     async fn forget_chores(&self, process: &str) -> bool {
-        let _ = self.service().change_vault(|settings: &mut TeamSettings| settings.differing.remove(process)).await;
-        self.service().change_vault(|chores: &mut Chores| chores.forget(process)).await.unwrap_or(false)
+        let _ = self.service().change_metadata(|settings: &mut TeamSettings| settings.differing.remove(process)).await;
+        self.service().change_metadata(|chores: &mut Chores| chores.forget(process)).await.unwrap_or(false)
     }
 
     async fn remove(&self, voter: Voter) -> Result<String, CommandError> {
@@ -335,7 +335,7 @@ impl Operator {
     pub async fn drain(&self, id: NodeId, on: bool) -> Result<String, CommandError> {
         let voter = Voter::Replica(id);
         let address = self.address_of(&voter).await?;
-        self.tell_node(&voter, &address, OperatorRequest::Drain { on }).await?;
+        self.notify_node(&voter, &address, OperatorRequest::Drain { on }).await?;
         if !on {
             return Ok(format!("{voter} joins again; `lockstep status` says when it is in the view"));
         }
@@ -347,7 +347,7 @@ impl Operator {
     }
 
     /// Calls one node, once.
-    pub(super) async fn tell_node(
+    pub(super) async fn notify_node(
         &self,
         voter: &Voter,
         address: &Address,
@@ -388,8 +388,8 @@ impl Operator {
             if let Some(view) = served(&report).filter(|view| view.seat(voter).is_none()) {
                 return Ok(view);
             }
-            if begin.elapsed() > self.patience {
-                let waited = self.patience.as_secs();
+            if begin.elapsed() > self.timeout {
+                let waited = self.timeout.as_secs();
                 return Err(CommandError::new(format!(
                     "{voter} is still in the view after {waited} s: {timeout_advice}"
                 )));

@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 use std::process::ExitCode;
 use std::time::Duration;
 
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 #[derive(Debug, Args)]
 pub struct Arguments {
@@ -20,8 +20,8 @@ pub struct Arguments {
 }
 
 pub async fn run(Arguments { config }: Arguments) -> Result<ExitCode, CommandError> {
-    let service = Operator::new(&config.find()?, PATIENCE)?.service();
-    let hosts = BTreeSet::from_iter(service.change_vault(Certificates::ask_for_renewal).await?);
+    let service = Operator::new(&config.find()?, TIMEOUT)?.service();
+    let hosts = BTreeSet::from_iter(service.change_metadata(Certificates::ask_for_renewal).await?);
     if hosts.is_empty() {
         return Err(CommandError::new(
             "this cluster has ordered no certificate. To renew one of your own, see docs/run/tls.md",

@@ -6,7 +6,7 @@ use crate::cli::common::operator::Operator;
 use clap::Args;
 use lockstep_console::output::say;
 use lockstep_gateway::json::instant;
-use lockstep_gateway::service::setbacks::Setbacks;
+use lockstep_gateway::service::job_failures::JobFailures;
 use std::process::ExitCode;
 
 #[derive(Debug, Args)]
@@ -22,17 +22,17 @@ pub struct Arguments {
 }
 
 pub async fn run(Arguments { list, forget, target }: Arguments) -> Result<ExitCode, CommandError> {
-    let change = |setbacks: &mut Setbacks| {
-        let items = setbacks.items.clone();
+    let change = |job_failures: &mut JobFailures| {
+        let items = job_failures.items.clone();
         if forget {
-            setbacks.items.clear();
+            job_failures.items.clear();
         } else if !list {
-            setbacks.retry_all();
+            job_failures.retry_all();
         }
         items
     };
     let operator = Operator::of(&target)?;
-    let items = operator.service().change_vault(change).await?;
+    let items = operator.service().change_metadata(change).await?;
 
     for one in &items {
         say(format!("{}  {}", instant(one.at), one.item));

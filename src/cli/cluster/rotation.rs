@@ -10,8 +10,8 @@ use crate::cli::common::operator::{Operator, POLL_INTERVAL};
 use crate::cli::common::terminal::safe;
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_console::output::say;
-use lockstep_gateway::upkeep::machines::{self, Machine, State};
-use lockstep_gateway::upkeep::rotation::Rotation;
+use lockstep_gateway::maintenance::machines::{self, Machine, State};
+use lockstep_gateway::maintenance::rotation::Rotation;
 use lockstep_protocol::ids::{ClusterId, Voter};
 use lockstep_setup::folder::Folder;
 use std::collections::BTreeMap;
@@ -49,14 +49,14 @@ pub(super) async fn lock_out(operator: &Operator, removed: &[Voter], config: &Pa
 }
 
 pub(super) async fn begin(operator: &Operator, cluster: ClusterId, removed: &[String]) -> Result<(), CommandError> {
-    Ok(operator.service().change_vault(|rotation: &mut Rotation| rotation.begin(cluster, removed)).await?)
+    Ok(operator.service().change_metadata(|rotation: &mut Rotation| rotation.begin(cluster, removed)).await?)
 }
 
 /// The rotation goes on without this command, so there is no point in waiting for a machine that is away.
 async fn wait(operator: &Operator, removed: &[String]) -> Result<(), CommandError> {
     const UNTIL_THEN: &str = "Until then, the removed machine has access to all data, and `lockstep status` says so";
     let begun = Instant::now();
-    while !operator.service().read_vault::<Rotation>().await?.is_idle() {
+    while !operator.service().read_metadata::<Rotation>().await?.is_idle() {
         let report = operator.gateway.cluster().await;
         let is_away = |machine: &Machine<'_>| {
             machine.state() == State::Down && machine.processes().iter().all(|process| !removed.contains(process))
@@ -65,7 +65,7 @@ async fn wait(operator: &Operator, removed: &[String]) -> Result<(), CommandErro
             say(safe(&format!("They finish when {} is back, or is removed, too. {UNTIL_THEN}.", away.title())));
             return Ok(());
         }
-        if begun.elapsed() > operator.patience {
+        if begun.elapsed() > operator.timeout {
             say(format_args!("They have not finished yet, and go on by themselves. {UNTIL_THEN}."));
             return Ok(());
         }

@@ -48,7 +48,7 @@ async fn prepare(operator: &Operator) -> Result<String, CommandError> {
 
 async fn keep(operator: &Operator, view: &View) -> Result<(), CommandError> {
     for Peer { voter, address, .. } in view.replica_peers() {
-        operator.tell_node(&voter, &address, OperatorRequest::PrepareShutdown { on: true }).await?;
+        operator.notify_node(&voter, &address, OperatorRequest::PrepareShutdown { on: true }).await?;
     }
     // A new view ends the preparation.
     let is_kept = served(&operator.gateway.cluster().await).is_some_and(|now| now.number == view.number);
@@ -59,7 +59,7 @@ async fn end(operator: &Operator) -> Result<String, CommandError> {
     let report = operator.gateway.cluster().await;
     let mut told = Vec::new();
     for node in report.reports().filter(|node| node.me.voter.node().is_some()) {
-        operator.tell_node(&node.me.voter, &node.me.address, OperatorRequest::PrepareShutdown { on: false }).await?;
+        operator.notify_node(&node.me.voter, &node.me.address, OperatorRequest::PrepareShutdown { on: false }).await?;
         told.push(node.me.voter.to_string());
     }
     if told.is_empty() {

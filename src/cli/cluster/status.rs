@@ -13,7 +13,7 @@ use crate::cli::common::interruption::INTERRUPTED;
 use crate::cli::common::terminal::{field, print};
 use clap::Args;
 use lockstep_console::output::{self, complain};
-use lockstep_gateway::upkeep::chores::{BACKUP, CERTIFICATE};
+use lockstep_gateway::maintenance::chores::{BACKUP, CERTIFICATE};
 use lockstep_protocol::disk_level::DiskLevel;
 use serde_json::Value;
 use std::cell::Cell;

@@ -42,8 +42,8 @@ pub struct Arguments {
     #[command(flatten)]
     config: SettingsFile,
     /// How long each node may take to read its data
-    #[arg(long, value_name = "SECONDS", default_value_t = 3_600)]
-    patience: u64,
+    #[arg(long = "patience", value_name = "SECONDS", default_value_t = 3_600)]
+    timeout: u64,
     /// Also check all files in the bucket, and the last nightly backup. The exit code is 0 only if all is whole
     #[arg(long)]
     all: bool,
@@ -58,9 +58,9 @@ pub struct Arguments {
 pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let config = arguments.config.find()?;
     let key = arguments.key_file.as_deref().map(|file| recovery_key(Some(file))).transpose()?;
-    let patience = Duration::from_secs(arguments.patience);
+    let timeout = Duration::from_secs(arguments.timeout);
 
-    let report = Run { operator: Operator::new(&config, patience)?, patience }.report().await?;
+    let report = Run { operator: Operator::new(&config, timeout)?, timeout }.report().await?;
     if arguments.all {
         return all::run(&config, &report, key, arguments.json).await;
     }
@@ -75,7 +75,7 @@ pub type ReplicaAddress = Result<Address, String>;
 /// One comparison.
 struct Run {
     operator: Operator,
-    patience: Duration,
+    timeout: Duration,
 }
 
 /// The result of a comparison.
@@ -98,7 +98,7 @@ impl Run {
         let held = self.scan(&addresses, &tickets).await;
         let verdict = judge(&held, Some(view.primary));
         let since = self.search(&addresses, &held, &verdict, index).await;
-        let files = files::check(&self.operator, &addresses, self.patience).await;
+        let files = files::check(&self.operator, &addresses, self.timeout).await;
         Ok(Report { view, index, held, verdict, since, files })
     }
 
@@ -143,7 +143,7 @@ impl Run {
                 let why = address.as_ref().err().cloned().unwrap_or_else(|| "the node has no snapshot".to_owned());
                 return (*id, ScanResult::NotAsked(why));
             };
-            (*id, held(self.operator.port.scan(address, *ticket, self.patience).await))
+            (*id, held(self.operator.port.scan(address, *ticket, self.timeout).await))
         });
         join_all(each).await.into_iter().collect()
     }

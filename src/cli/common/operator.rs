@@ -9,14 +9,14 @@ use futures_util::future::join_all;
 use lockstep_actors::gateway::{ClientRequest, ClusterReport, Gateway, GatewayActor, GatewayConfig, GatewayHandle};
 use lockstep_console::output::complain;
 use lockstep_gateway::auth::mail_keys::MailKeys;
+use lockstep_gateway::maintenance::dns::TeamName;
+use lockstep_gateway::maintenance::file_limits::{FileLimits, OwnFileLimits};
+use lockstep_gateway::maintenance::settings::TeamSettings;
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::service::tokens::SessionLimits;
-use lockstep_gateway::upkeep::dns::TeamName;
-use lockstep_gateway::upkeep::file_limits::{FileLimits, OwnFileLimits};
-use lockstep_gateway::upkeep::settings::TeamSettings;
 use lockstep_outgoing::http::Policy;
+use lockstep_peer::maintenance::Notice;
 use lockstep_peer::requests::RequestClient;
-use lockstep_peer::upkeep::Notice;
 use lockstep_peer::versions::TOO_OLD;
 use lockstep_protocol::ids::Address;
 use lockstep_protocol::operation::{Answer, OperationError};
@@ -44,7 +44,7 @@ pub struct Operator {
     pub port: RequestClient,
     pub own_file_limits: OwnFileLimits,
     pub mail_keys: MailKeys,
-    pub patience: Duration,
+    pub timeout: Duration,
     team_name: Option<TeamName>,
     pub policy: Arc<Policy>,
     /// Of many requests that wait together, only one asks for the cause, and prints it.
@@ -53,14 +53,14 @@ pub struct Operator {
 
 impl Operator {
     /// Takes the data nodes, the credentials and the limits of files from the settings of any process.
-    pub fn new(config: &Path, patience: Duration) -> Result<Self, CommandError> {
+    pub fn new(config: &Path, timeout: Duration) -> Result<Self, CommandError> {
         let (settings, _) = Settings::load_any(config)?;
         let data_nodes = nodes_to_ask(config, &settings);
         let key = peer_key(&settings)?;
         let config = GatewayConfig {
             data_nodes,
             cluster: None,
-            request_timeout: patience,
+            request_timeout: timeout,
             refresh: Duration::from_secs(1),
             requests_max: 1_024,
             machine: None,
@@ -80,7 +80,7 @@ impl Operator {
             port: RequestClient::new(&key, "operator", None),
             own_file_limits: crate::gateway::file_limits(&settings),
             mail_keys: MailKeys::new(key.secrets.clone()),
-            patience,
+            timeout,
             team_name: crate::gateway::team_name(&settings),
             policy: policy.in_rehearsal(settings.outgoing.rehearsal).into(),
             has_told_of_wait: Cell::new(false),
@@ -89,7 +89,7 @@ impl Operator {
 
     /// The limits that hold at this machine.
     pub async fn file_limits(&self) -> Result<FileLimits, CommandError> {
-        Ok(self.own_file_limits.over(self.service().read_vault::<TeamSettings>().await?.files))
+        Ok(self.own_file_limits.over(self.service().read_metadata::<TeamSettings>().await?.files))
     }
 
     /// A warning, if the DNS does not lead people to each machine.
@@ -107,23 +107,23 @@ impl Operator {
         }
     }
 
-    /// For the vault. It serves no session.
+    /// For the cluster metadata. It serves no session.
     pub fn service(&self) -> ClientService {
         ClientService::new(Arc::new(self.gateway.clone()), SessionLimits { idle_hours: 0, lifetime_hours: 0 })
             .with_policy(self.policy.clone())
     }
 
-    /// Sends a request to the primary. If there is none until the patience ends, the error names the cause.
+    /// Sends a request to the primary. If there is none until the timeout ends, the error names the cause.
     pub async fn call(&self, call: ClientRequest) -> Result<Answer, CommandError> {
-        self.call_telling(call, |notice| complain(format_args!("lockstep: {notice}"))).await
+        self.call_reporting(call, |notice| complain(format_args!("lockstep: {notice}"))).await
     }
 
-    async fn call_telling(&self, call: ClientRequest, tell: impl Fn(String)) -> Result<Answer, CommandError> {
+    async fn call_reporting(&self, call: ClientRequest, on_wait: impl Fn(String)) -> Result<Answer, CommandError> {
         let notice = async {
             tokio::time::sleep(NOTICE_AFTER).await;
-            if !self.gateway.ready().await && self.patience > 2 * NOTICE_AFTER && !self.has_told_of_wait.replace(true) {
+            if !self.gateway.ready().await && self.timeout > 2 * NOTICE_AFTER && !self.has_told_of_wait.replace(true) {
                 let cause = CommandError::unavailable(&self.gateway.cluster().await);
-                tell(format!("{cause}; retrying for {} s", self.patience.as_secs()));
+                on_wait(format!("{cause}; retrying for {} s", self.timeout.as_secs()));
             }
             std::future::pending().await
         };
@@ -138,12 +138,12 @@ impl Operator {
         Ok(answer)
     }
 
-    /// Asks all nodes until their report `is_enough`, or the patience ends. Returns the last report.
+    /// Asks all nodes until their report `is_enough`, or the timeout ends. Returns the last report.
     pub async fn report_when(&self, is_enough: impl Fn(&ClusterReport) -> bool) -> ClusterReport {
         let begin = Instant::now();
         loop {
             let report = self.gateway.cluster().await;
-            if is_enough(&report) || begin.elapsed() >= self.patience {
+            if is_enough(&report) || begin.elapsed() >= self.timeout {
                 return report;
             }
             tokio::time::sleep(POLL_INTERVAL).await;
@@ -158,7 +158,7 @@ impl Operator {
             let missing = report.missing_gateways();
             let seen = report.reports().flat_map(|report| &report.gateways);
             let live = seen.filter(|gateway| missing.iter().all(|missing| missing.name != gateway.name)).min();
-            if live.is_some() || begin.elapsed() >= NODE_TIMEOUT.min(self.patience) {
+            if live.is_some() || begin.elapsed() >= NODE_TIMEOUT.min(self.timeout) {
                 return live.map(|gateway| gateway.url.trim_end_matches('/').to_owned());
             }
             tokio::time::sleep(POLL_INTERVAL).await;
@@ -221,9 +221,10 @@ mod tests {
         let settings = format!("[gateway]\nname = 'a'\n[cluster]\nseeds = ['{seed}']\nsecret_file = {secret:?}\n");
         std::fs::write(&config, settings).and_then(|()| std::fs::write(secret, "s".repeat(32))).expect("written");
         let operator = Operator::new(&config, Duration::from_secs(60)).expect("settings");
-        let (tell, mut notices) = tokio::sync::mpsc::unbounded_channel();
+        let (on_wait, mut notices) = tokio::sync::mpsc::unbounded_channel();
         let call = |_| {
-            operator.call_telling(ClientRequest::Read(ReadAccess.into()), |notice| tell.send(notice).expect("heard"))
+            operator
+                .call_reporting(ClientRequest::Read(ReadAccess.into()), |notice| on_wait.send(notice).expect("heard"))
         };
         let first = async {
             assert!(notices.recv().await.is_some_and(|notice| notice.contains("no data node answers")));

@@ -39,8 +39,8 @@ impl Operator {
     }
 
     /// Whether callers must prove who they are.
-    pub async fn is_closed(&self) -> Result<bool, CommandError> {
-        Ok(self.read(ReadAccess).await?.is_closed)
+    pub async fn has_accounts(&self) -> Result<bool, CommandError> {
+        Ok(self.read(ReadAccess).await?.has_accounts)
     }
 
     /// Adds an act of a command to the audit trail. The command goes on without the entry: a backup must not depend on it.

@@ -73,11 +73,11 @@ pub fn find(flag: Option<&Path>, wanted: Wanted) -> Result<PathBuf, CommandError
         (None, Some(file)) => (named_by_variable(file)?, format!(", from {VARIABLE}")),
         (None, None) => (in_usual_places(wanted)?, String::new()),
     };
-    tell_choice(&file, &origin);
+    report_choice(&file, &origin);
     Ok(file)
 }
 
-fn tell_choice(file: &Path, origin: &str) {
+fn report_choice(file: &Path, origin: &str) {
     /// Some commands connect twice.
     static SAID: Once = Once::new();
     SAID.call_once(|| complain(format_args!("lockstep: using the settings {}{origin}", file.display())));
@@ -105,7 +105,7 @@ pub fn for_inspection(gateways: Option<&str>) -> Result<Option<PathBuf>, Command
     let server = in_usual_places(Wanted::Cluster).ok().filter(|file| *file == Folder::usual().settings());
     let found = Vec::from_iter(demo_settings(&running).into_iter().chain(server).filter(fits));
     let [file] = &found[..] else { return Ok(None) };
-    tell_choice(file, "");
+    report_choice(file, "");
     Ok(Some(file.clone()))
 }
 

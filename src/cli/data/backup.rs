@@ -66,8 +66,8 @@ pub struct Backup {
     #[arg(long, help = LAST_RESORT)]
     last_resort: bool,
     /// Seconds to wait while the cluster has no primary
-    #[arg(long, value_name = "SECONDS", default_value_t = TIMEOUT_S)]
-    patience: u64,
+    #[arg(long = "patience", value_name = "SECONDS", default_value_t = TIMEOUT_S)]
+    timeout: u64,
     /// Print the answer as JSON
     #[arg(long, global = true)]
     json: bool,
@@ -96,7 +96,7 @@ impl From<BackupError> for CommandError {
 
 /// Makes a backup, or checks one.
 pub fn run(arguments: &Backup) -> Result<ExitCode, CommandError> {
-    let Backup { what, file, now, check_all, since, level, config, last_resort, patience, json } = arguments;
+    let Backup { what, file, now, check_all, since, level, config, last_resort, timeout, json } = arguments;
     if let Some(BackupCommand::Check { files, opening, outgoing }) = what {
         let (summary, subject) = match &files[..] {
             [address] if repository::is_address(address) => match repository::check(address, opening, outgoing)? {
@@ -109,9 +109,9 @@ pub fn run(arguments: &Backup) -> Result<ExitCode, CommandError> {
         print(*json, &summary_json(&summary), [format!("{subject}: {}", describe(&summary))]);
         return Ok(ExitCode::SUCCESS);
     }
-    let patience = Duration::from_secs(*patience);
+    let timeout = Duration::from_secs(*timeout);
     if *now {
-        block_on(nightly::request_and_wait(&config.find()?, patience, *check_all))?;
+        block_on(nightly::request_and_wait(&config.find()?, timeout, *check_all))?;
         return Ok(ExitCode::SUCCESS);
     }
     let Some(file) = file else { return Err(CommandError::usage("name the file to write")) };
@@ -122,7 +122,7 @@ pub fn run(arguments: &Backup) -> Result<ExitCode, CommandError> {
         level: *level,
         since: since.as_ref(),
         is_last_resort: *last_resort,
-        ..FileBackup::new(file, patience)
+        ..FileBackup::new(file, timeout)
     };
     let stop = backup.stop.clone();
     on_interruption(move || stop.cancel())?;
@@ -142,7 +142,7 @@ pub struct FileBackup<'a> {
     pub file: &'a Path,
     pub level: Option<i32>,
     pub since: Option<&'a Summary>,
-    pub patience: Duration,
+    pub timeout: Duration,
     pub is_last_resort: bool,
     /// Whether the backup fails before it fills its disk.
     pub keeps_reserve: bool,
@@ -150,15 +150,15 @@ pub struct FileBackup<'a> {
 }
 
 impl<'a> FileBackup<'a> {
-    pub fn new(file: &'a Path, patience: Duration) -> Self {
+    pub fn new(file: &'a Path, timeout: Duration) -> Self {
         let stop = CancellationToken::new();
-        Self { file, level: None, since: None, patience, is_last_resort: false, keeps_reserve: false, stop }
+        Self { file, level: None, since: None, timeout, is_last_resort: false, keeps_reserve: false, stop }
     }
 
     /// Writes the file, and tells the cluster. Also returns its size.
     pub fn make(&self, config: &Path) -> Result<(Summary, u64), CommandError> {
         block_on(async {
-            let source = Source::freeze_within(config, self.patience, Act::Backup, self.is_last_resort);
+            let source = Source::freeze_within(config, self.timeout, Act::Backup, self.is_last_resort);
             let source = self.unless_stopped(source).await?;
             let (summary, bytes) = self.write(&source).await?;
             source.announce(summary.head.made_at).await;

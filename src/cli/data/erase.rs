@@ -31,8 +31,8 @@ pub struct Arguments {
     #[command(flatten)]
     config: SettingsFile,
     /// How long to wait for the data nodes. They go on after this time
-    #[arg(long, value_name = "SECONDS", default_value_t = 3_600)]
-    patience: u64,
+    #[arg(long = "patience", value_name = "SECONDS", default_value_t = 3_600)]
+    timeout: u64,
     /// Also fail if another place may keep deleted data, such as the backups or a former folder of the bucket
     #[arg(long)]
     strict: bool,
@@ -57,9 +57,9 @@ enum State {
 impl State {
     fn of(report: &ClusterReport, id: NodeId, request: Timestamp) -> Self {
         let node = report.reports().find(|node| node.me.voter.node() == Some(id));
-        let Some(upkeep) = node.and_then(|node| node.upkeep.as_ref()) else { return Self::Absent };
-        match &upkeep.erase_failure {
-            _ if upkeep.backlog.as_ref().is_some_and(|backlog| backlog.erased >= request) => Self::Erased,
+        let Some(maintenance) = node.and_then(|node| node.maintenance.as_ref()) else { return Self::Absent };
+        match &maintenance.erase_failure {
+            _ if maintenance.backlog.as_ref().is_some_and(|backlog| backlog.erased >= request) => Self::Erased,
             Some(failure) if failure.request >= request => Self::Failed(safe(&failure.reason)),
             _ if node.is_some_and(|node| node.status.role == Role::Drained) => Self::Absent,
             Some(_) | None => Self::Working,
@@ -90,9 +90,9 @@ impl State {
 }
 
 pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
-    let patience = Duration::from_secs(arguments.patience);
+    let timeout = Duration::from_secs(arguments.timeout);
     let config = arguments.config.find()?;
-    let operator = Operator::new(&config, patience.min(Duration::from_secs(60)))?;
+    let operator = Operator::new(&config, timeout.min(Duration::from_secs(60)))?;
     if arguments.delete_earlier_backups {
         arguments.confirmation.require(backups::effect(&operator).await?.as_slice()).await?;
     }
@@ -101,7 +101,7 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let kept_channels = channels::offer_to_erase(&operator, &arguments.confirmation).await?;
 
     let request = operator.write(RecordAct { act: Act::Erase.into() }).await?;
-    let states = wait(&operator, request, patience).await;
+    let states = wait(&operator, request, timeout).await;
     let bucket = sweep_bucket(&operator).await.err().map(|failure| safe(&failure.text));
     let deletion = if arguments.delete_earlier_backups { Some(backups::delete_earlier(&operator).await) } else { None };
     let are_backups_new = deletion == Some(Ok(()));
@@ -148,7 +148,7 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
 
 async fn sweep_bucket(operator: &Operator) -> Result<(), CommandError> {
     let service = operator.service();
-    let choice: BucketChoice = service.read_vault().await?;
+    let choice: BucketChoice = service.read_metadata().await?;
     if choice.settings.is_some() {
         service.bucket(&choice)?.sweep(choice.phase).await?;
     }
@@ -156,7 +156,7 @@ async fn sweep_bucket(operator: &Operator) -> Result<(), CommandError> {
 }
 
 /// A node counts as absent only after it was silent for a while, because one report may be late.
-async fn wait(operator: &Operator, request: Timestamp, patience: Duration) -> BTreeMap<NodeId, State> {
+async fn wait(operator: &Operator, request: Timestamp, timeout: Duration) -> BTreeMap<NodeId, State> {
     let begun = Instant::now();
     let mut states = BTreeMap::new();
     let mut busy_at = begun;
@@ -176,7 +176,7 @@ async fn wait(operator: &Operator, request: Timestamp, patience: Duration) -> BT
         }
         let is_settled =
             !states.is_empty() && states.values().all(|state| matches!(state, State::Erased | State::Failed(_)));
-        if is_settled || busy_at.elapsed() >= NODE_TIMEOUT || begun.elapsed() >= patience {
+        if is_settled || busy_at.elapsed() >= NODE_TIMEOUT || begun.elapsed() >= timeout {
             return states;
         }
         tokio::time::sleep(POLL_INTERVAL).await;

@@ -18,7 +18,7 @@ use crate::drafts::WorkFolder;
 use clap::{Args, Subcommand};
 use lockstep_chat::erasure::excerpt::{Excerpt, NO_OWN_TRACES, UNRELATED};
 use lockstep_chat::export::{ExportedConversation, list, read};
-use lockstep_chat::{Act, FilePlace, ReadChannelKey, ReadFilePlace, UserName};
+use lockstep_chat::{Act, FileLocation, ReadChannelKey, ReadFileLocation, UserName};
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;
 use lockstep_protocol::backup::{Pairs, Record};
@@ -139,7 +139,7 @@ fn write(
     file: File,
     stop: &CancellationToken,
 ) -> Result<(usize, u64), CommandError> {
-    let is_exported = |place: &FilePlace| {
+    let is_exported = |place: &FileLocation| {
         let is_allowed = place.message.as_ref().is_some_and(|(channel, _)| wanted.private || !channel.is_generated());
         is_allowed && matches!(what, ExportCommand::Slack(_))
     };
@@ -176,7 +176,7 @@ pub(super) async fn copy_to(
     directory: &Path,
     source: &Source,
     person: Option<&UserName>,
-    is_needed: impl Fn(&FilePlace) -> bool,
+    is_needed: impl Fn(&FileLocation) -> bool,
 ) -> Result<Installer, CommandError> {
     let mut installer = Installer::begin(directory, Voter::Replica(NodeId(1)), Incarnation(1), &Limits::default())?;
     complain("copying the store");
@@ -190,7 +190,7 @@ pub(super) async fn copy_to(
         let mut needed = Vec::new();
         for manifest in copied.manifests {
             let place =
-                read(installer.storage.kv_mut(), &ReadFilePlace { id: manifest.id }).map_err(StorageError::from)?;
+                read(installer.storage.kv_mut(), &ReadFileLocation { id: manifest.id }).map_err(StorageError::from)?;
             needed.extend(place.is_ok_and(|place| is_needed(&place)).then_some(manifest));
         }
 

@@ -1,6 +1,6 @@
-//! `lockstep repair`: takes the pieces that the bucket has lost or changed from the nightly backups.
+//! `lockstep repair`: takes the chunks that the bucket has lost or changed from the nightly backups.
 //!
-//! Only bytes with the hash of a live piece are written, so any backup will do. The recovery key stays in this process.
+//! Only bytes with the hash of a live chunk are written, so any backup will do. The recovery key stays in this process.
 
 use super::repository::{Access, parts_of, recovery_key};
 use crate::cli::common::CommandError;
@@ -8,21 +8,21 @@ use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::SettingsFile;
 use bytes::Bytes;
 use clap::Args;
-use lockstep_chat::PIECE_BYTES;
+use lockstep_chat::FILE_CHUNK_BYTES;
 use lockstep_console::output::{complain, say};
 use lockstep_console::typed_path;
+use lockstep_gateway::maintenance::settings::TeamSettings;
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::service::files::bucket::{BucketChoice, FileBucket, Gap};
-use lockstep_gateway::upkeep::settings::TeamSettings;
 use lockstep_outgoing::http::Policy;
-use lockstep_repository::{Error, Place, Reader, RecoveryKey, Repository};
+use lockstep_repository::{BackupLocation, Error, Reader, RecoveryKey, Repository};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::Duration;
 
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 const NAMED_MAX: usize = 20;
 
 #[derive(Debug, Args)]
@@ -40,9 +40,9 @@ pub struct Arguments {
 }
 
 pub async fn run(Arguments { address, key_file, access, config }: &Arguments) -> Result<ExitCode, CommandError> {
-    let operator = Operator::new(&config.find()?, PATIENCE)?;
+    let operator = Operator::new(&config.find()?, TIMEOUT)?;
     let service = operator.service();
-    let choice: BucketChoice = service.read_vault().await?;
+    let choice: BucketChoice = service.read_metadata().await?;
     if !choice.may_have_files() {
         return Err(CommandError::new(
             "this team has no files in a bucket. For the machines' files, run `lockstep verify`",
@@ -80,8 +80,8 @@ pub fn names(gaps: &[Gap]) -> String {
 /// Drops the gaps that are filled, or whose file has left the bucket.
 pub async fn drop_closed(bucket: &FileBucket, gaps: &mut Vec<Gap>) -> Result<(), CommandError> {
     for gap in std::mem::take(gaps) {
-        let Some(&(piece, _)) = gap.pieces.first() else { continue };
-        if bucket.is_needed(piece).await? {
+        let Some(&(chunk, _)) = gap.chunks.first() else { continue };
+        if bucket.is_needed(chunk).await? {
             gaps.push(gap);
         }
     }
@@ -90,7 +90,7 @@ pub async fn drop_closed(bucket: &FileBucket, gaps: &mut Vec<Gap>) -> Result<(),
 
 /// All backups in one place.
 pub struct BackupSource {
-    place: Place,
+    place: BackupLocation,
     policy: Arc<Policy>,
     key: RecoveryKey,
 }
@@ -99,10 +99,10 @@ impl BackupSource {
     /// The default place is the team's.
     pub async fn new(
         service: &ClientService,
-        place: Option<Place>,
+        place: Option<BackupLocation>,
         key_file: Option<&Path>,
     ) -> Result<Self, CommandError> {
-        let plan = service.read_vault::<TeamSettings>().await?.backups;
+        let plan = service.read_metadata::<TeamSettings>().await?.backups;
         let Some(place) = place.or(plan.map(|plan| plan.place)) else {
             return Err(CommandError::new(
                 "this team has no nightly backups. `lockstep repair ADDRESS` takes earlier ones",
@@ -144,17 +144,17 @@ fn unless_unusable<T>(result: Result<T, Error>) -> Result<Option<T>, CommandErro
 }
 
 async fn fill_from(reader: &Reader, bucket: &FileBucket, gap: &mut Gap) -> Result<(), CommandError> {
-    for (name, pieces) in parts_of(&gap.manifest) {
-        if !gap.pieces.iter().any(|(lost, _)| pieces.contains(lost)) {
+    for (name, chunks) in parts_of(&gap.manifest) {
+        if !gap.chunks.iter().any(|(lost, _)| chunks.contains(lost)) {
             continue;
         }
         let part = unless_unusable(reader.part(&name).await)?.flatten().unwrap_or_default();
 
-        for (piece, bytes) in pieces.into_iter().zip(part.chunks(PIECE_BYTES as usize)) {
-            let Some(at) = gap.pieces.iter().position(|(lost, _)| *lost == piece) else { continue };
-            if piece.matches(bytes) {
-                bucket.put_back(piece, Bytes::copy_from_slice(bytes)).await?;
-                gap.pieces.remove(at);
+        for (chunk, bytes) in chunks.into_iter().zip(part.chunks(FILE_CHUNK_BYTES as usize)) {
+            let Some(at) = gap.chunks.iter().position(|(lost, _)| *lost == chunk) else { continue };
+            if chunk.matches(bytes) {
+                bucket.put_back(chunk, Bytes::copy_from_slice(bytes)).await?;
+                gap.chunks.remove(at);
             }
         }
     }

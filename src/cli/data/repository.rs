@@ -6,32 +6,32 @@ use crate::cli::common::{CommandError, block_on, input, secret};
 use clap::Args;
 use futures_util::{StreamExt, stream};
 use lockstep_chat::restoring::AccessRecord;
-use lockstep_chat::{Manifest, PIECE_BYTES, Packed, Piece};
+use lockstep_chat::{FILE_CHUNK_BYTES, FileChunk, Manifest, Packed};
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;
-use lockstep_gateway::upkeep::backups::seconds;
+use lockstep_gateway::maintenance::backups::seconds;
 use lockstep_outgoing::Secret;
 use lockstep_outgoing::bucket::{Bucket, BucketAddress, BucketSettings};
 use lockstep_outgoing::http::Policy;
 use lockstep_protocol::backup::Record;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::version::NEWEST;
-use lockstep_repository::{BackupName, Error, Made, PART_BYTES_MAX, Place, Reader, RecoveryKey, Repository};
+use lockstep_repository::{BackupLocation, BackupName, Error, Made, PART_BYTES_MAX, Reader, RecoveryKey, Repository};
 use lockstep_setup::portable::Portable;
 use lockstep_setup::proxy::ProxyFlags;
 use std::fs::File;
 use std::io::{Seek, Write};
 use std::path::{Path, PathBuf};
 
-const PIECES_PER_PART: usize = PART_BYTES_MAX / PIECE_BYTES as usize;
+const CHUNKS_PER_PART: usize = PART_BYTES_MAX / FILE_CHUNK_BYTES as usize;
 const PARTS_AT_ONCE: usize = 4;
 
-/// A file lies in a repository in parts of several pieces. Returns the name and the pieces of each.
-pub fn parts_of(manifest: &Manifest) -> Vec<(String, Vec<Piece>)> {
+/// A file lies in a repository in parts of several chunks. Returns the name and the chunks of each.
+pub fn parts_of(manifest: &Manifest) -> Vec<(String, Vec<FileChunk>)> {
     let name = manifest.name().at(0);
-    let pieces = Vec::from_iter(manifest.pieces());
-    pieces
-        .chunks(PIECES_PER_PART)
+    let chunks = Vec::from_iter(manifest.chunks());
+    chunks
+        .chunks(CHUNKS_PER_PART)
         .enumerate()
         .map(|(number, part)| (format!("{name} {number}"), part.to_vec()))
         .collect()
@@ -61,13 +61,13 @@ pub struct Access {
 }
 
 impl Access {
-    pub async fn place(&self, typed: &Path, policy: &Policy) -> Result<Place, CommandError> {
+    pub async fn place(&self, typed: &Path, policy: &Policy) -> Result<BackupLocation, CommandError> {
         if !is_url(typed) {
             let path = std::path::absolute(typed).ok().filter(|path| path.to_str().is_some());
             let path = path.ok_or_else(|| CommandError::usage("choose a folder whose path is UTF-8"))?;
-            return Ok(Place::Folder(path.components().collect()));
+            return Ok(BackupLocation::Folder(path.components().collect()));
         }
-        self.bucket(&typed.to_string_lossy(), policy).await.map(Place::Bucket)
+        self.bucket(&typed.to_string_lossy(), policy).await.map(BackupLocation::Bucket)
     }
 
     pub async fn bucket(&self, typed: &str, policy: &Policy) -> Result<BucketSettings, CommandError> {
@@ -169,7 +169,7 @@ impl Opening {
         format!("{name}.age").starts_with(&wanted)
     }
 
-    fn choose(&self, all: &[BackupName], place: &Place) -> Result<BackupName, CommandError> {
+    fn choose(&self, all: &[BackupName], place: &BackupLocation) -> Result<BackupName, CommandError> {
         let times = Vec::from_iter(all.iter().map(|name| name.time.as_str())).join(", ");
         all.iter().rfind(|name| self.matches(name)).cloned().ok_or_else(|| {
             CommandError::new(match times.as_str() {
@@ -189,7 +189,12 @@ pub fn recovery_key(file: Option<&Path>) -> Result<RecoveryKey, CommandError> {
 }
 
 /// An address may have the backups of two teams, or of two keys. To take an older one unasked could lose messages.
-async fn key_hint(place: &Place, policy: &Policy, all: &[BackupName], key: &RecoveryKey) -> Result<String, Error> {
+async fn key_hint(
+    place: &BackupLocation,
+    policy: &Policy,
+    all: &[BackupName],
+    key: &RecoveryKey,
+) -> Result<String, Error> {
     for name in all.iter().rev() {
         if Reader::open(Repository::new(place, policy)?, name, key.clone()).await.is_ok() {
             return Ok(format!(
@@ -212,7 +217,7 @@ fn with_damage_hint(error: Error) -> CommandError {
 }
 
 impl Opened {
-    pub fn new(reader: Reader, name: &BackupName, place: &Place) -> Self {
+    pub fn new(reader: Reader, name: &BackupName, place: &BackupLocation) -> Self {
         let title = format!("the backup of {} in {place}", name.time).into();
         Self { reader, name: name.clone(), rivals: Vec::new(), title, skips_damage: false }
     }
@@ -294,17 +299,17 @@ impl Opened {
         Ok((summary, manifests))
     }
 
-    /// Compares each piece with its hash. A file that was lost before the backup only causes a warning.
+    /// Compares each chunk with its hash. A file that was lost before the backup only causes a warning.
     /// Returns how many files are left out.
     pub async fn read_files(&self, manifests: &[Manifest], mut put: impl Put) -> Result<u64, CommandError> {
         let parts =
             manifests.iter().flat_map(|manifest| parts_of(manifest).into_iter().map(move |part| (manifest, part)));
         let fetch =
-            async |(manifest, (name, pieces)): (_, (String, _))| (manifest, pieces, self.reader.part(&name).await);
+            async |(manifest, (name, chunks)): (_, (String, _))| (manifest, chunks, self.reader.part(&name).await);
         let mut fetched = stream::iter(parts).map(fetch).buffered(PARTS_AT_ONCE);
         let mut skipped = None;
         let mut left_out = 0;
-        while let Some((Manifest { id, hashes, .. }, pieces, part)) = fetched.next().await {
+        while let Some((Manifest { id, hashes, .. }, chunks, part)) = fetched.next().await {
             let (part, cause) = match part {
                 Err(error) if error.is_damage() && self.skips_damage => (None, error.to_string()),
                 part => (part.map_err(with_damage_hint)?, "it was unreadable when the backup was made".to_owned()),
@@ -318,11 +323,11 @@ impl Opened {
                 complain(format_args!("lockstep: WARNING: file {id} is left out: {cause}"));
                 continue;
             };
-            let mut chunks = part.chunks(PIECE_BYTES as usize);
-            for piece in pieces {
+            let mut contents = part.chunks(FILE_CHUNK_BYTES as usize);
+            for chunk in chunks {
                 let damaged = || CommandError::new(format!("{} has wrong bytes for file {id}", self.title.display()));
-                let bytes = chunks.next().filter(|bytes| piece.matches(bytes)).ok_or_else(damaged)?;
-                put(Record::Piece(piece, Packed(bytes.to_vec()), piece.number as usize + 1 == hashes.len())).await?;
+                let bytes = contents.next().filter(|bytes| chunk.matches(bytes)).ok_or_else(damaged)?;
+                put(Record::Piece(chunk, Packed(bytes.to_vec()), chunk.number as usize + 1 == hashes.len())).await?;
             }
         }
         Ok(left_out)

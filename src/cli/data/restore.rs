@@ -10,7 +10,7 @@ mod newer;
 mod origin;
 mod scheduled;
 
-pub use installer::{Installer, read_vault};
+pub use installer::{Installer, read_metadata};
 
 use super::backup::describe;
 use super::erase::leftovers::Leftover;
@@ -32,8 +32,8 @@ use lockstep_actors::engine::Engine;
 use lockstep_chat::{Act, RecordAct};
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;
-use lockstep_gateway::upkeep::backups::Backups;
-use lockstep_gateway::upkeep::chores::Chores;
+use lockstep_gateway::maintenance::backups::Backups;
+use lockstep_gateway::maintenance::chores::Chores;
 use lockstep_parse::instants::instant;
 use lockstep_protocol::change::Reason;
 use lockstep_protocol::ids::{ClusterId, Incarnation, NodeId, ViewNumber};
@@ -221,7 +221,7 @@ impl Restore {
         // Separate processes get exactly the content of a backup file, which `verify` can confirm.
         let made = origin.made(last.head.made_at);
         if server.is_some() || made.is_some() {
-            installer.change_vault(|backups: Backups| backups.restored(last.head.made_at, made))?;
+            installer.change_metadata(|backups: Backups| backups.restored(last.head.made_at, made))?;
         }
 
         let held_messages =
@@ -389,7 +389,7 @@ fn forget_others(installer: &mut Installer, settings: &Settings) -> Result<(), C
     let mut others = BTreeSet::from_iter(members.iter().filter(|one| !one.removed).map(|one| one.peer.voter.clone()));
     others.retain(|voter| *voter != settings.node_voter() && Some(voter) != settings.witness_voter().as_ref());
     others.into_iter().try_for_each(|voter| installer.append(Batch::Remove(voter)))?;
-    installer.change_vault(|_| Chores::default())
+    installer.change_metadata(|_| Chores::default())
 }
 
 /// Returns the new cluster.

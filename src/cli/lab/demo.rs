@@ -158,7 +158,7 @@ async fn serve(layout: &Layout, children: &mut Children, arguments: &Arguments) 
     let operator = Operator::new(&layout.members[0].config, START)?;
     let joined = wait_until_joined(layout, &operator).await;
     let links = add_accounts(layout, &operator, arguments).await?;
-    welcome(layout, joined, operator.is_closed().await.unwrap_or_default(), &links);
+    welcome(layout, joined, operator.has_accounts().await.unwrap_or_default(), &links);
     loop {
         for (name, how) in children.reap() {
             say_lost(layout, &name, &how);
@@ -238,7 +238,7 @@ async fn wait_until_joined(layout: &Layout, operator: &Operator) -> usize {
     }
 }
 
-fn welcome(layout: &Layout, joined: usize, is_closed: bool, links: &[(&str, String)]) {
+fn welcome(layout: &Layout, joined: usize, has_accounts: bool, links: &[(&str, String)]) {
     say(format_args!("\nLockstep serves, with {joined} of {} data nodes in its view.", layout.node_count()));
     say("Open its web page, at any gateway:\n");
     for gateway in layout.gateways() {
@@ -253,7 +253,7 @@ fn welcome(layout: &Layout, joined: usize, is_closed: bool, links: &[(&str, Stri
     } else {
         say(format_args!("Commands for operators, such as `lockstep why`:  export LOCKSTEP_CONFIG={config}"));
     }
-    if is_closed {
+    if has_accounts {
         invite(layout, links);
     } else {
         say("\nPaste these:\n");

@@ -71,7 +71,7 @@ fn check(folder: &Path, may_be_open: bool) -> Result<Service, CommandError> {
         )));
     }
     let needs_accounts = role == Role::Gateway && !may_be_open && !settings.gateway.require_accounts;
-    if needs_accounts && !block_on(async { Operator::new(&config, TIMEOUT)?.is_closed().await })? {
+    if needs_accounts && !block_on(async { Operator::new(&config, TIMEOUT)?.has_accounts().await })? {
         return Err(CommandError::new(format!(
             "the cluster is open, so every client of {name} could use any name. First run `lockstep auth on --config \
              {}`, or add --open",

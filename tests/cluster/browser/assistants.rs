@@ -17,7 +17,7 @@ const ASSISTANT: &str = r#"const redirect_uri = location.origin + "/people";
     const post = (path, body, headers = {}) => fetch(path, { method: "POST", credentials: "omit", body, headers });
     const asJson = { "Content-Type": "application/json" };"#;
 
-/// A closed cluster with the admin ada, who uses the API. bob has the browser in #general.
+/// A cluster with accounts with the admin ada, who uses the API. bob has the browser in #general.
 struct Team {
     cluster: Cluster,
     admin: String,

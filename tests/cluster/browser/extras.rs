@@ -34,7 +34,7 @@ const PDF: &str = "%PDF-1.4\n1 0 obj<</Type/Catalog/Pages 2 0 R>>endobj\n2 0 obj
 
 const VIEWER: &str = "[data-testid=viewer]";
 
-/// A closed cluster, and a browser in which the admin ada has `general` open.
+/// A cluster with accounts, and a browser in which the admin ada has `general` open.
 struct Office {
     cluster: Cluster,
     tokens: BTreeMap<&'static str, String>,

@@ -17,7 +17,7 @@ use serde_json::json;
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-/// A closed cluster in which the browser is signed in as bob. Gives the tokens of the "admin" ada and the "member" bob.
+/// A cluster with accounts in which the browser is signed in as bob. Gives the tokens of the "admin" ada and the "member" bob.
 ///
 /// bob accepts his invitation before he has a token. Otherwise the bot would tell him of the link, and fill his inbox.
 pub(super) fn closed_with_bob(plan: Plan, browser: &mut Browser) -> (Cluster, BTreeMap<&'static str, String>) {
@@ -36,7 +36,7 @@ pub(super) fn closed_with_bob(plan: Plan, browser: &mut Browser) -> (Cluster, BT
     (cluster, tokens)
 }
 
-/// A closed cluster. bob has the browser at his inbox, and is in #design, #general and #random with ada, who uses the API.
+/// A cluster with accounts. bob has the browser at his inbox, and is in #design, #general and #random with ada, who uses the API.
 struct Team {
     cluster: Cluster,
     tokens: BTreeMap<&'static str, String>,

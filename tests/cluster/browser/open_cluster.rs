@@ -1,4 +1,4 @@
-//! The bar of an open cluster that other machines can reach.
+//! The bar of a cluster without accounts that other machines can reach.
 
 use crate::support::browser::{Browser, LAPTOP};
 use crate::support::client_port::restart_with;

@@ -86,7 +86,7 @@ pub fn add_leads(ada: &Person<'_>) {
     add_team(ada, "leads", "leads", &["ada"]);
 }
 
-/// Gives an admin, signed in at /c/general of a closed cluster, with the data that each `ready` needs.
+/// Gives an admin, signed in at /c/general of a cluster with accounts, with the data that each `ready` needs.
 pub fn with_team(test: impl FnOnce(&mut Browser)) {
     with_cluster(|browser, _| test(browser));
 }

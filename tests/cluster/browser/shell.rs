@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 const GENERAL: &str = r#"document.querySelector("[data-testid=sidebar] a[href='/c/general']")"#;
 
-/// A closed cluster. ada has a browser, and is in #general and #random. bob writes through the API.
+/// A cluster with accounts. ada has a browser, and is in #general and #random. bob writes through the API.
 struct Team {
     ada: Browser,
     bob: String,

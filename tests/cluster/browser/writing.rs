@@ -14,7 +14,7 @@ const CONTROL: u8 = 2;
 const RICH: &str = "[data-testid=composer].rich";
 const FIELD: &str = r#"const field = document.querySelector("[data-testid=editor]") ?? document.querySelector("[data-testid=composer]");"#;
 
-/// A closed cluster, in which Bob Builder and ada are members of `general`.
+/// A cluster with accounts, in which Bob Builder and ada are members of `general`.
 struct Team {
     cluster: Cluster,
     token: String,

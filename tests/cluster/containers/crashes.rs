@@ -3,7 +3,7 @@
 use super::harness::{Cluster, node};
 use crate::support::basic_endpoints::the_four_endpoints_work;
 use crate::support::check;
-use crate::support::load::{Load, Told};
+use crate::support::load::{Load, Outcomes};
 use std::time::Duration;
 
 const WRITERS: usize = 4;
@@ -56,7 +56,7 @@ fn any_two_data_nodes_are_killed_at_once() {
     // Section 3: with both witnesses the last data node is a quorum, whichever it is.
     let cluster = Cluster::ready();
     let load = Load::start(&cluster.client_ports, "busy", WRITERS);
-    let mut told = Told::default();
+    let mut told = Outcomes::default();
     for last in 1..=3 {
         load.wait_for_more(SOME);
         cluster.wait_for_members();
@@ -71,6 +71,6 @@ fn any_two_data_nodes_are_killed_at_once() {
     }
     cluster.wait_for_members();
     let busy = load.finish();
-    check::agrees_with_what_was_told(&check::history(&mut cluster.client(0), "general"), &told);
+    check::agrees_with_outcomes(&check::history(&mut cluster.client(0), "general"), &told);
     check::all_is_there_once_on_every_replica(cluster, "busy", &busy);
 }

@@ -37,14 +37,14 @@ pub struct Cluster {
     /// The same ports, as this machine publishes them.
     pub published: Vec<SocketAddr>,
     folder: TempDir,
-    _turn: gate::Turn,
+    _permit: gate::Permit,
 }
 
 impl Cluster {
     /// Starts the cluster, and waits until the view has all data nodes and both witnesses.
     pub fn ready() -> Self {
         static COUNT: AtomicU32 = AtomicU32::new(0);
-        let turn = gate::enter();
+        let permit = gate::enter();
         let image = std::env::var(IMAGE_VARIABLE).expect("docker/test.sh names the image");
         let count = COUNT.fetch_add(1, Ordering::Relaxed);
         let project = format!("lockstep-test-{}-{count}", std::process::id());
@@ -55,7 +55,7 @@ impl Cluster {
         let own = own.map(|(name, value)| (name.to_owned(), value.to_owned()));
         let call_ports = [1, 2].map(|n| (format!("LOCKSTEP_CALL_PORT_{n}"), gate::free_address().port().to_string()));
         let variables = own.into_iter().chain(ports).chain(call_ports).collect();
-        let mut cluster = Self { project, variables, client_ports: Vec::new(), published, folder, _turn: turn };
+        let mut cluster = Self { project, variables, client_ports: Vec::new(), published, folder, _permit: permit };
         cluster.copy_files();
         cluster.fix_addresses();
         cluster.up(&[]);

@@ -9,7 +9,7 @@
 //! key, so that the final check knows its outcome.
 
 use crate::support::http::{Client, Request};
-use crate::support::load::Told;
+use crate::support::load::Outcomes;
 use crate::support::writers::{Writer, Writers};
 use std::net::SocketAddr;
 use std::thread::sleep;
@@ -24,7 +24,7 @@ const PAUSE: Duration = Duration::from_millis(5);
 #[derive(Debug, Default)]
 pub struct Met {
     /// The input of the final check.
-    pub told: Told,
+    pub told: Outcomes,
     /// Each failed request, and how.
     pub failed: Vec<String>,
     /// Connections that could not be made.

@@ -1,10 +1,10 @@
 //! The recipe of `docs/run/repair.md` for a write that halts every replica. Only a debug build can plant the panic.
 
-use crate::support::check::{agrees_with_what_was_told, all_is_there_once_on_every_replica, history};
+use crate::support::check::{agrees_with_outcomes, all_is_there_once_on_every_replica, history};
 use crate::support::gate::{WIDE, eventually};
 use crate::support::harness::{Cluster, DEMO, SOME};
 use crate::support::http::{Client, Request};
-use crate::support::load::{Load, Told};
+use crate::support::load::{Load, Outcomes};
 use crate::support::process::{BINARY, NEXT_VARIABLES};
 use crate::support::site::{Ended, Site};
 use lockstep_actors::engine::{Engine, FaultPlan};
@@ -68,14 +68,14 @@ fn mark_all_after_some_mistakes(cluster: &Cluster) {
     }
 }
 
-fn restores(backup: &str, told: &Told) {
+fn restores(backup: &str, told: &Outcomes) {
     let mut site = Site::new(&[1], &[1]);
     site.operate(&["restore", backup]).is(0, &[]);
     site.start(&["node-1", "gateway-1"]);
 
     let mut client = Client::new(format!("{}:8080", site.host(1)).parse().expect("an address"));
     eventually("it serves", || client.get(BUSY).ok().filter(|reply| reply.status == 200));
-    agrees_with_what_was_told(&history(&mut client, "busy"), told);
+    agrees_with_outcomes(&history(&mut client, "busy"), told);
 }
 
 #[test]

@@ -5,7 +5,7 @@ use crate::support::check;
 use crate::support::gate::WIDE;
 use crate::support::harness::{Cluster, DEMO, Plan, SOME, busy_cluster};
 use crate::support::http::Client;
-use crate::support::load::{Load, Told};
+use crate::support::load::{Load, Outcomes};
 use nix::sys::signal::Signal;
 use std::collections::BTreeSet;
 use std::thread::sleep;
@@ -141,7 +141,7 @@ fn sigterm_hands_over() {
 fn any_two_data_nodes_at_once() {
     // Section 3: with two witnesses alive any two of three may die at the same moment, and the last one serves.
     let mut cluster = Cluster::ready(DEMO);
-    let mut told = Told::default();
+    let mut told = Outcomes::default();
     for last in 1..=3 {
         cluster.wait_for_all();
         cluster.wait_for_witnesses(2);
@@ -158,7 +158,7 @@ fn any_two_data_nodes_at_once() {
 #[ignore = "a minute"]
 fn any_two_data_nodes_one_after_the_other() {
     let mut cluster = Cluster::ready(DEMO);
-    let mut told = Told::default();
+    let mut told = Outcomes::default();
     for (round, (first, second)) in [(1, 2), (2, 1), (1, 3), (3, 1), (2, 3), (3, 2)].into_iter().enumerate() {
         cluster.wait_for_all();
         cluster.wait_for_witnesses(2);

@@ -69,9 +69,9 @@ fn confirmed_files_survive_many_kills() {
     uploads_and_deletions_survive(12);
 }
 
-fn damage(cluster: &Cluster, node: u32, file: &Posted, piece: u64) {
+fn damage(cluster: &Cluster, node: u32, file: &Posted, chunk: u64) {
     let copy = File::options().write(true).open(copy_of(cluster, node, file).expect("a copy")).expect("it opens");
-    copy.write_all_at(b"-rot-", (piece << 20) + 7).expect("written");
+    copy.write_all_at(b"-rot-", (chunk << 20) + 7).expect("written");
 }
 
 #[test]
@@ -85,7 +85,7 @@ fn a_damaged_copy_and_a_deleted_one_return_and_downloads_stay_right() {
     uploader.downloads(&files);
     wait_until_disks_have_only(&mut cluster, &files);
 
-    // No copy is whole, but each piece is somewhere.
+    // No copy is whole, but each chunk is somewhere.
     (1..=3).for_each(|node| damage(&cluster, node, &files[1], node.into()));
     let (is_good, said) = command(&cluster, None, &["verify"]);
     assert!(!is_good && said.contains("1 of 2 are DAMAGED OR MISSING") && said.contains(&files[1].id), "{said}");

@@ -48,8 +48,8 @@ fn message_count(seen: &Seen) -> usize {
 async fn follow(mut events: Events, total: Arc<OnceLock<usize>>, received: Arc<AtomicU64>) -> Seen {
     const QUIET: Duration = Duration::from_secs(5);
     let (mut seen, mut last, mut position) = (Seen::new(), Instant::now(), String::new());
-    let patience = |seen: &Seen, total: usize| if message_count(seen) < total { WIDE } else { QUIET };
-    while total.get().is_none_or(|total| last.elapsed() < patience(&seen, *total)) {
+    let timeout = |seen: &Seen, total: usize| if message_count(seen) < total { WIDE } else { QUIET };
+    while total.get().is_none_or(|total| last.elapsed() < timeout(&seen, *total)) {
         let Ok(event) = tokio::time::timeout(Duration::from_millis(200), events.next()).await else { continue };
         let event = event.expect("a gateway answers in time");
         last = Instant::now();

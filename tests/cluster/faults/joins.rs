@@ -101,6 +101,6 @@ fn a_gateway_is_added() {
     load.wait_for_more(SOME);
     cluster.wait_for_witnesses(2);
     let (told, through_new) = (load.finish(), more.finish());
-    check::agrees_with_what_was_told(&check::history(&mut cluster.client(0), "other"), &through_new);
+    check::agrees_with_outcomes(&check::history(&mut cluster.client(0), "other"), &through_new);
     check::all_is_there_once_on_every_replica(cluster, "busy", &told);
 }

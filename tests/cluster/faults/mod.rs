@@ -15,8 +15,8 @@ mod joins;
 mod leaving;
 mod moves;
 mod older_disks;
+#[cfg(debug_assertions)]
+mod panic_boundaries;
 mod partitions;
 mod timers;
 mod verify;
-#[cfg(debug_assertions)]
-mod walls;

@@ -65,8 +65,8 @@ impl Team {
         pages.lines().filter_map(|line| line.strip_prefix(series)?.trim().parse::<u64>().ok()).sum()
     }
 
-    fn panics(&self, wall: &str) -> u64 {
-        self.metric(&format!("lockstep_panics_total{{wall=\"{wall}\"}}"))
+    fn panics(&self, boundary: &str) -> u64 {
+        self.metric(&format!("lockstep_panics_total{{wall=\"{boundary}\"}}"))
     }
 
     fn bugs(&self) -> usize {
@@ -106,7 +106,7 @@ fn a_panic_ends_only_its_request_its_read_or_its_validation() {
     assert_eq!(team.bugs(), 0);
 
     let post = json!({ "text": "poison" });
-    for (wall, method, path, body) in [
+    for (boundary, method, path, body) in [
         ("request", "GET", "/v1/search?q=poison", &Value::Null),
         ("read", "GET", "/v1/search?q=poison", &Value::Null),
         ("read", "GET", "/v1/channels/poison/messages", &Value::Null),
@@ -118,19 +118,19 @@ fn a_panic_ends_only_its_request_its_read_or_its_validation() {
             }
             Request::with_body(method, path, body).with("Idempotency-Key", "the-same")
         };
-        let before = team.panics(wall);
-        team.plant(&format!("{wall} poison"));
+        let before = team.panics(boundary);
+        team.plant(&format!("{boundary} poison"));
 
         let reply = team.bob_sends(request());
-        let code = if wall == "validation" { "write_failed" } else { "internal" };
-        assert_eq!((reply.status, reply.code()), (500, code), "{wall} {path}");
+        let code = if boundary == "validation" { "write_failed" } else { "internal" };
+        assert_eq!((reply.status, reply.code()), (500, code), "{boundary} {path}");
         socket.say(&json!({ "n": 1, "method": method, "path": path, "body": body }));
-        assert_eq!(socket.hear("answer")["status"], 500, "{wall} {path}");
-        assert!(team.panics(wall) >= before + 2, "{wall} {path}");
-        team.ada_posts(wall);
+        assert_eq!(socket.hear("answer")["status"], 500, "{boundary} {path}");
+        assert!(team.panics(boundary) >= before + 2, "{boundary} {path}");
+        team.ada_posts(boundary);
 
         team.plant("");
-        assert!(team.bob_sends(request()).status < 500, "{wall} {path}");
+        assert!(team.bob_sends(request()).status < 500, "{boundary} {path}");
     }
 
     let history = get(&team.cluster, &team.ada, GENERAL).to_string();

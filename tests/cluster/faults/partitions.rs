@@ -3,7 +3,7 @@
 use crate::support::check;
 use crate::support::harness::{Cluster, DEMO, Plan, gateway_name, node_name};
 use crate::support::http::Client;
-use crate::support::load::{Load, Told};
+use crate::support::load::{Load, Outcomes};
 use std::collections::BTreeSet;
 use std::time::Duration;
 
@@ -84,7 +84,7 @@ fn a_replica_with_one_cut_wire_to_the_primary_is_left_out_and_returns() {
 fn any_two_voters_against_the_other_three() {
     // Section 3: any three voters that include a data node are a quorum. The other side never serves.
     let mut cluster = ready();
-    let mut told = Told::default();
+    let mut told = Outcomes::default();
     let all = voters();
     let pairs = (0..5).flat_map(|one| (one + 1..5).map(move |other| (one, other)));
     for (round, (one, other)) in pairs.enumerate() {
@@ -104,7 +104,7 @@ fn any_two_voters_against_the_other_three() {
     check::all_is_there_once_on_every_replica(cluster, "general", &told);
 }
 
-fn a_read_is_refused_or_fresh(cluster: &Cluster, gateway: usize, told: &Told) {
+fn a_read_is_refused_or_fresh(cluster: &Cluster, gateway: usize, told: &Outcomes) {
     let mut client = Client::new(cluster.client_ports[gateway]).patient_for(Duration::from_secs(2));
     let reply = client.get("/v1/channels/general/messages?limit=1");
     let newest = &told.acked.last().expect("one was acknowledged").0;

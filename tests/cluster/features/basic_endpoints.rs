@@ -4,7 +4,7 @@ use crate::support::basic_endpoints::the_four_endpoints_work;
 use crate::support::check;
 use crate::support::harness::{Cluster, DEMO};
 use crate::support::http::Request;
-use crate::support::load::Told;
+use crate::support::load::Outcomes;
 
 #[test]
 fn the_four_calls_work_through_either_gateway() {
@@ -30,6 +30,6 @@ fn a_key_gets_the_first_answer_through_another_gateway_and_after_a_failover() {
     let refused = cluster.insist(&other);
     assert_eq!((refused.status, refused.code()), (422, "idempotency_key_reused"));
     let id = first.json["message"]["id"].as_str().expect("an id").to_owned();
-    let told = Told { acked: vec![("once-000001".to_owned(), id)], ..Told::default() };
+    let told = Outcomes { acked: vec![("once-000001".to_owned(), id)], ..Outcomes::default() };
     check::all_is_there_once_on_every_replica(cluster, "general", &told);
 }

@@ -1,4 +1,4 @@
-//! `lockstep init`: from nothing to a closed cluster with TLS, by the commands that it prints.
+//! `lockstep init`: from nothing to a cluster with accounts with TLS, by the commands that it prints.
 
 use crate::support::gate::{self, eventually};
 use crate::support::process::{BINARY, Process};

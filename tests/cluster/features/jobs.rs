@@ -5,7 +5,7 @@ use crate::support::gate::eventually;
 use crate::support::harness::{SMALL, TWO_GATEWAYS};
 use crate::support::peer_port::as_operator;
 use crate::support::web_site::WebSite;
-use lockstep_gateway::upkeep::settings::TeamSettings;
+use lockstep_gateway::maintenance::settings::TeamSettings;
 use lockstep_outgoing::Secret;
 use serde_json::json;
 
@@ -38,7 +38,7 @@ fn a_ping_that_fails_twice_is_a_problem() {
     let site = WebSite::start();
     let (cluster, roles) = closed(SMALL);
     let set = |settings: &mut TeamSettings| settings.ping = Some(Secret(site.link("/missing")));
-    as_operator(&cluster, async |service| service.change_vault(set).await);
+    as_operator(&cluster, async |service| service.change_metadata(set).await);
     let is_listed = || get(&cluster, &roles["admin"], "/v1/machines")["problems"].to_string().contains("job ping");
 
     eventually("a ping", || site.requests().pop());

@@ -166,7 +166,7 @@ fn a_burst_of_posts_with_keywords_loses_no_item() {
     bob.does("POST", "/v1/channels/general/members", &json!({ "handle": "bob" }));
     bob.does("PATCH", "/v1/me/notifications", &json!({ "keywords": ["deploy"] }));
 
-    // Scheduled messages fire together, so a page of events has more of them than their author's share.
+    // Scheduled messages fire together, so a page of events has more of them than their author's quota.
     let post = json!({ "text": "deploy", "at": in_seconds(3) });
     for _ in 0..POSTS {
         ada.does("POST", "/v1/channels/general/scheduled", &post);

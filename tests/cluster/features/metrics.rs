@@ -10,7 +10,7 @@ use std::net::TcpStream;
 use std::time::{Duration, Instant};
 
 /// Long timeouts, so that only dead processes leave the view, and never slow ones.
-const PATIENT: &str =
+const LONG_TIMEOUTS: &str =
     "[heartbeat]\ntimeout_ms = 600000\n[replication]\nvote_timeout_ms = 600000\n[slow_replica]\nlimit_ms = 600000\n";
 
 /// The length of every text.
@@ -78,7 +78,7 @@ fn post(cluster: &Cluster, count: u32) {
 
 #[test]
 fn the_figures_are_what_happened() {
-    let mut cluster = Cluster::ready(Plan { settings: PATIENT, ..DEMO });
+    let mut cluster = Cluster::ready(Plan { settings: LONG_TIMEOUTS, ..DEMO });
     cluster.wait_for_witnesses(2);
     settle(&mut cluster);
     let (_, primary) = cluster.primary();

@@ -3,7 +3,7 @@
 mod again;
 mod formats;
 mod life;
+mod maintenance;
 mod people;
 mod tools;
-mod upkeep;
 mod ways;

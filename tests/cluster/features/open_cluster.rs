@@ -1,4 +1,4 @@
-//! An open cluster that other machines can reach says so, until the manual's command closes it.
+//! A cluster without accounts that other machines can reach says so, until the manual's command closes it.
 
 use crate::support::client_port::{self, PASSWORD, restart_with};
 use crate::support::harness::{Cluster, SMALL};

@@ -47,7 +47,7 @@ fn with(mut record: Value, name: &str, value: Value) -> Value {
     record
 }
 
-/// A closed cluster with the admin ada and the member bob.
+/// A cluster with accounts with the admin ada and the member bob.
 struct Team {
     cluster: Cluster,
     tokens: BTreeMap<String, String>,

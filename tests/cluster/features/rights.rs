@@ -20,7 +20,7 @@ use std::time::Duration;
 
 const EVERYBODY: &[&str] = &["nobody", "read", "post", "member", "admin"];
 
-/// The roles that a closed cluster lets in.
+/// The roles that a cluster with accounts lets in.
 fn roles(rights: Rights) -> &'static [&'static str] {
     match rights {
         Rights::Everybody => EVERYBODY,

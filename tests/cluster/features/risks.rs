@@ -7,9 +7,9 @@ use crate::support::peer_port::as_operator;
 use crate::support::risks::{ids, run_job};
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::UserName;
-use lockstep_gateway::upkeep::findings::record::OldProblems;
-use lockstep_gateway::upkeep::findings::{CALM, KnownFindings, ROUND};
-use lockstep_gateway::upkeep::risks::{GRACE, RiskFacts};
+use lockstep_gateway::maintenance::findings::record::OldProblems;
+use lockstep_gateway::maintenance::findings::{CALM, KnownFindings, ROUND};
+use lockstep_gateway::maintenance::risks::{GRACE, RiskFacts};
 use serde_json::{Value, json};
 
 fn findings(cluster: &Cluster) -> KnownFindings {
@@ -81,8 +81,8 @@ fn write_old_records(cluster: &Cluster) {
     let problems: OldProblems = serde_json::from_str(json("Alerts ")).expect("problems");
     let risks: RiskFacts = serde_json::from_str(json("Risks ")).expect("risks");
     as_operator(cluster, async |service| {
-        service.change_vault(|record: &mut OldProblems| record.clone_from(&problems)).await?;
-        service.change_vault(|record: &mut RiskFacts| record.clone_from(&risks)).await
+        service.change_metadata(|record: &mut OldProblems| record.clone_from(&problems)).await?;
+        service.change_metadata(|record: &mut RiskFacts| record.clone_from(&risks)).await
     });
 }
 
@@ -103,8 +103,8 @@ fn the_findings_of_release_6_stay_in_its_records_until_the_upgrade_and_then_carr
             service.change_findings(|all| all.accept_risk(id, UserName::new("bob").ok(), now())).await
         });
     };
-    let old_risks = || json!(as_operator(&cluster, async |service| service.read_vault::<RiskFacts>().await).known);
-    let old_problems = || json!(as_operator(&cluster, async |service| service.read_vault::<OldProblems>().await));
+    let old_risks = || json!(as_operator(&cluster, async |service| service.read_metadata::<RiskFacts>().await).known);
+    let old_problems = || json!(as_operator(&cluster, async |service| service.read_metadata::<OldProblems>().await));
 
     accept("no_mail");
     assert_eq!([&old_risks()["one_admin"]["accepted_by"], &old_risks()["no_mail"]["accepted_by"]], ["ada", "bob"]);
@@ -115,7 +115,7 @@ fn the_findings_of_release_6_stay_in_its_records_until_the_upgrade_and_then_carr
     let findings = findings(&cluster);
     let admins = ["one_admin", "no_mail", "no_ping"].map(|id| findings.accepted_by(id).map(UserName::as_str));
     assert_eq!(admins, ["ada", "bob", "bob"].map(Some));
-    assert_eq!(Vec::from_iter(findings.told_problems()), [("disk", "the disk is nearly full")]);
+    assert_eq!(Vec::from_iter(findings.reported_problems()), [("disk", "the disk is nearly full")]);
     assert!(findings.outbox.len() == 1 && old_risks()["no_ping"].is_null());
 }
 

@@ -10,5 +10,5 @@ mod import;
 mod on_call;
 mod page;
 mod push;
+mod quotas;
 mod release;
-mod shares;

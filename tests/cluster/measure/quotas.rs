@@ -1,4 +1,4 @@
-//! The delays of a colleague while a guest sends each kind of request at its limit. `docs/internals/shares.md` has the
+//! The delays of a colleague while a guest sends each kind of request at its limit. `docs/internals/quotas.md` has the
 //! command.
 
 use crate::features::rights::asked;

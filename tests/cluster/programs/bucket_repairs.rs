@@ -7,8 +7,8 @@ use crate::support::gate::{self, eventually};
 use crate::support::harness::{Cluster, Plan, SMALL, SMALL_WITH_EDITS};
 use crate::support::mock_bucket;
 use crate::support::peer_port::as_operator;
+use lockstep_gateway::maintenance::backups::Backups;
 use lockstep_gateway::service::files::bucket::{BucketCheck, BucketChoice};
-use lockstep_gateway::upkeep::backups::Backups;
 use lockstep_outgoing::bucket::{Bucket as Client, BucketAddress, BucketSettings};
 use lockstep_outgoing::http::Policy;
 use lockstep_outgoing::{OutgoingError, Secret};
@@ -33,7 +33,7 @@ impl Folder {
         })
     }
 
-    /// By file and piece.
+    /// By file and chunk.
     fn objects(&self) -> Vec<String> {
         let sizes = self.ask(async |client| client.list(&self.name).await);
         sizes.keys().filter(|object| !object.is_empty()).map(|object| format!("{}/{object}", self.name)).collect()
@@ -63,7 +63,7 @@ fn move_files(cluster: &mut Cluster, address: &str, sizes: &[usize]) -> (Vec<Pos
     operate(cluster, &set_bucket(address)).is(0, &[]);
     wait_until_disks_have_only(cluster, &[]);
 
-    let choice = as_operator(cluster, async |service| service.read_vault::<BucketChoice>().await);
+    let choice = as_operator(cluster, async |service| service.read_metadata::<BucketChoice>().await);
     (files, Folder { address: address.to_owned(), name: choice.folder() })
 }
 
@@ -93,7 +93,7 @@ fn repairs(mut cluster: Cluster, address: &str) {
     operate(&cluster, "verify --all --key-file key").is(0, &["was decrypted", "Your data is whole"]);
 
     let age = |backups: &mut Backups| backups.catalog.backups.iter_mut().for_each(|made| made.at_s = 0);
-    as_operator(&cluster, async |service| service.change_vault(age).await);
+    as_operator(&cluster, async |service| service.change_metadata(age).await);
     operate(&cluster, "verify --all").is(1, &["backup: NOT FULLY CHECKED", "overdue"]);
 
     fs::remove_dir_all(cluster.path("vault/objects")).expect("removed");
@@ -150,10 +150,10 @@ fn the_check_finds_a_changed_object_without_a_download() {
     folder.put(&object, noise(folder.get(&object).len()).as_bytes());
 
     let age = |check: &mut BucketCheck| check.ended_at = Some(Timestamp(0));
-    as_operator(&cluster, async |service| service.change_vault(age).await);
+    as_operator(&cluster, async |service| service.change_metadata(age).await);
     // Any write of the choice wakes an idle check.
     let touch = |choice: &mut BucketChoice| choice.paused_at = Some(Timestamp(0));
-    as_operator(&cluster, async |service| service.change_vault(touch).await);
+    as_operator(&cluster, async |service| service.change_metadata(touch).await);
 
     let changed = format!("has lost or changed file {}", files[1].id);
     eventually("the problem", || operate(&cluster, "status").text.contains(&changed).then_some(()));
@@ -180,7 +180,7 @@ fn a_recovery_keeps_the_objects_that_it_does_not_know_until_an_erasure() {
 
     as_operator(&cluster, async |service| {
         service.present_bucket().await.expect("a bucket").sweep_and_check().await.expect("swept");
-        service.read_vault::<BucketChoice>().await
+        service.read_metadata::<BucketChoice>().await
     });
     assert_eq!(folder.objects().len(), 2);
 
@@ -193,11 +193,11 @@ fn r36_files_move_again_after_the_pause_of_a_killed_command() {
     let mut cluster = Cluster::ready(SMALL);
     move_files(&mut cluster, &mock_bucket::start(), &[]);
     let pause = |choice: &mut BucketChoice| choice.paused_at = Some(Timestamp(0));
-    as_operator(&cluster, async |service| service.change_vault(pause).await);
+    as_operator(&cluster, async |service| service.change_metadata(pause).await);
 
     Uploader::of(&cluster).post(1_000);
     wait_until_disks_have_only(&mut cluster, &[]);
-    assert_eq!(as_operator(&cluster, async |service| service.read_vault::<BucketChoice>().await).paused_at, None);
+    assert_eq!(as_operator(&cluster, async |service| service.read_metadata::<BucketChoice>().await).paused_at, None);
 }
 
 #[test]

@@ -127,7 +127,7 @@ impl Drop for Nginx {
     }
 }
 
-/// A closed cluster with the admin ada behind nginx. nginx is also a sign-in proxy, which is the riskiest case.
+/// A cluster with accounts with the admin ada behind nginx. nginx is also a sign-in proxy, which is the riskiest case.
 fn behind_nginx() -> (Cluster, Nginx) {
     let mut cluster = Cluster::ready(Plan { gateways: 2, ..SMALL });
     create_channel(&cluster, "general");

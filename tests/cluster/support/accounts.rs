@@ -1,4 +1,4 @@
-//! The operator's commands, a closed cluster, and its signed-in users.
+//! The operator's commands, a cluster with accounts, and its signed-in users.
 
 use super::harness::{Cluster, Plan};
 use super::http::{Reply, Request};
@@ -24,7 +24,7 @@ pub fn operator(cluster: &Cluster, arguments: &[&str]) -> Value {
     serde_json::from_slice(&output.stdout).expect("JSON")
 }
 
-/// A closed cluster with the admin ada and the member bob. Also returns an `Authorization` value for each role.
+/// A cluster with accounts with the admin ada and the member bob. Also returns an `Authorization` value for each role.
 pub fn closed(plan: Plan) -> (Cluster, BTreeMap<&'static str, String>) {
     let cluster = Cluster::ready(plan);
     let roles = [

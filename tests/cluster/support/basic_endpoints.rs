@@ -2,7 +2,7 @@
 
 use super::check::Checked;
 use super::http::{Reply, Request};
-use super::load::Told;
+use super::load::Outcomes;
 use serde_json::{Value, json};
 
 /// Posts and takes the message from the answer.
@@ -28,7 +28,7 @@ fn starred(cluster: &impl Checked, gateway: usize) -> Vec<String> {
 }
 
 /// Writes through one gateway, and reads through the other at once. Returns the acknowledged post.
-pub fn the_four_endpoints_work(cluster: &impl Checked, write: usize, read: usize, text: &str) -> Told {
+pub fn the_four_endpoints_work(cluster: &impl Checked, write: usize, read: usize, text: &str) -> Outcomes {
     let message = post(cluster, write, text);
     let id = message["id"].as_str().expect("an id");
     assert_eq!((&message["text"], &message["user"], &message["starred_by"]), (&json!(text), &json!("ada"), &json!([])));
@@ -44,5 +44,5 @@ pub fn the_four_endpoints_work(cluster: &impl Checked, write: usize, read: usize
         assert_eq!((reply.status, &reply.json["message"]["starred_by"]), (200, &json!([])), "again is no error");
         assert!(!starred(cluster, write).contains(&id.to_owned()));
     }
-    Told { acked: vec![(text.to_owned(), id.to_owned())], ..Told::default() }
+    Outcomes { acked: vec![(text.to_owned(), id.to_owned())], ..Outcomes::default() }
 }

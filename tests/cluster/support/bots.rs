@@ -1,4 +1,4 @@
-//! A closed cluster with a bot that uses Slack's API.
+//! A cluster with accounts with a bot that uses Slack's API.
 
 use super::accounts::{closed, operator};
 use super::harness::{Cluster, Plan, SMALL_WITH_EDITS};
@@ -12,7 +12,7 @@ pub const BOB: &str = "UBOBZ9Z9Z9";
 
 pub const ADA: &str = "UADAZ9Z9Z9";
 
-/// A closed cluster with the channel `general`. The texts are values of `Authorization`.
+/// A cluster with accounts with the channel `general`. The texts are values of `Authorization`.
 pub struct Team {
     pub cluster: Cluster,
     pub bot: String,

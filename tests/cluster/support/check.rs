@@ -6,7 +6,7 @@
 //! committed.
 
 use super::http::{Client, Request};
-use super::load::Told;
+use super::load::Outcomes;
 use lockstep_chat::{Action, Caller, ChannelName, Found, Page, Post, Proof, Query, ReadHistory, UserName};
 use lockstep_protocol::ids::{Hash, Incarnation, Index, NodeId, Timestamp, Voter};
 use lockstep_protocol::log::{Batch, LogRecord};
@@ -63,13 +63,13 @@ pub trait Checked {
 }
 
 /// Waits until all running data nodes are at one index, and then checks the gateways and the disks. Ends the cluster.
-pub fn all_is_there_once_on_every_replica(mut cluster: impl Checked, channel: &str, told: &Told) {
+pub fn all_is_there_once_on_every_replica(mut cluster: impl Checked, channel: &str, told: &Outcomes) {
     cluster.come_to_rest();
     let through = |mut client: Client| history_as(&mut client, channel, cluster.authorization());
     let mut histories: Vec<_> = cluster.clients().into_iter().map(through).collect();
     let seen = histories.pop().expect("there is a gateway");
     assert!(histories.iter().all(|other| *other == seen), "two gateways show different histories");
-    agrees_with_what_was_told(&seen, told);
+    agrees_with_outcomes(&seen, told);
     let disks: BTreeMap<u32, Disk> =
         cluster.end().into_iter().map(|(id, path)| (id, Disk::read(&path, id, channel))).collect();
     let ids: Vec<_> = disks.keys().collect();
@@ -89,7 +89,7 @@ pub fn all_is_there_once_on_every_replica(mut cluster: impl Checked, channel: &s
     );
 }
 
-pub fn agrees_with_what_was_told(history: &History, told: &Told) {
+pub fn agrees_with_outcomes(history: &History, told: &Outcomes) {
     let in_order = history.windows(2).all(|pair| pair[0].0 < pair[1].0);
     assert!(in_order, "ids do not grow in the order of posting");
     let mut places: BTreeMap<&str, usize> = BTreeMap::new();
@@ -117,7 +117,7 @@ fn writers_kept_their_order(history: &History) {
     }
 }
 
-fn nobody_else_wrote(history: &History, told: &Told) {
+fn nobody_else_wrote(history: &History, told: &Outcomes) {
     let known: BTreeSet<&str> =
         told.acked.iter().map(|(text, _)| text.as_str()).chain(told.unknown.iter().map(String::as_str)).collect();
     let strange = history.iter().find(|(_, text)| !known.contains(text.as_str()));

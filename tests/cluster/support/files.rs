@@ -9,7 +9,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// Lets the users of an open cluster delete their messages.
+/// Lets the users of a cluster without accounts delete their messages.
 pub const EDITS: &str = "[channels]\nedit = true\n";
 
 /// A file whose message was confirmed.

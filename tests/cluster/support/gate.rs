@@ -1,6 +1,6 @@
 //! The budget of processes that tests share, free ports, and polling.
 //!
-//! Tests enter in the order of their arrival, so small clusters never starve a large one. A test that has a turn already
+//! Tests enter in the order of their arrival, so small clusters never starve a large one. A test that has a permit already
 //! gets further turns at once, even above the budget. So a test may start two clusters without a deadlock.
 
 use std::collections::VecDeque;
@@ -27,7 +27,7 @@ const BROWSERS: usize = 4;
 static GATE: Gate = Gate::new(BUDGET);
 
 /// Waits until the budget has room for this many processes.
-pub fn enter_with(processes: usize) -> Turn {
+pub fn enter_with(processes: usize) -> Permit {
     let test = thread::current(); // Its name is the test's name.
     let is_in = |folder: &str| test.name().unwrap_or_default().starts_with(folder);
     let browsers = if is_in("browser::") { BROWSERS } else { 0 };
@@ -36,17 +36,17 @@ pub fn enter_with(processes: usize) -> Turn {
 
 /// For a test that starts processes without the harness. It takes more than half of the budget, so that no two such tests
 /// overlap: the demo and the drill choose their ports themselves.
-pub fn enter() -> Turn {
+pub fn enter() -> Permit {
     enter_with(BUDGET / 2 + 1)
 }
 
-/// Waits until no other test runs a cluster. Call it before the test takes any other turn.
-pub fn enter_alone() -> Turn {
+/// Waits until no other test runs a cluster. Call it before the test takes any other permit.
+pub fn enter_alone() -> Permit {
     enter_with(BUDGET)
 }
 
 /// A share of the budget. It is returned on drop, also by a failed test.
-pub struct Turn {
+pub struct Permit {
     gate: &'static Gate,
     share: (ThreadId, usize),
 }
@@ -59,7 +59,7 @@ struct Gate {
 
 struct Queue {
     waiting: VecDeque<ThreadId>,
-    /// The test and the processes of each turn.
+    /// The test and the processes of each permit.
     shares: Vec<(ThreadId, usize)>,
 }
 
@@ -73,7 +73,7 @@ impl Gate {
         self.queue.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn enter(&'static self, processes: usize) -> Turn {
+    fn enter(&'static self, processes: usize) -> Permit {
         let (test, processes) = (thread::current().id(), processes.min(self.budget));
         let mut queue = self.queue();
         if queue.shares.iter().all(|(holder, _)| *holder != test) {
@@ -87,11 +87,11 @@ impl Gate {
             self.changed.notify_all();
         }
         queue.shares.push((test, processes));
-        Turn { gate: self, share: (test, processes) }
+        Permit { gate: self, share: (test, processes) }
     }
 }
 
-impl Drop for Turn {
+impl Drop for Permit {
     fn drop(&mut self) {
         let mut queue = self.gate.queue();
         if let Some(place) = queue.shares.iter().position(|share| *share == self.share) {
@@ -174,7 +174,7 @@ fn a_small_cluster_waits_behind_a_large_one_and_a_second_turn_does_not_wait() {
         for (place, processes) in [9, 1].into_iter().enumerate() {
             let entered = &entered;
             scope.spawn(move || {
-                let _turn = SMALL.enter(processes);
+                let _permit = SMALL.enter(processes);
                 entered.lock().expect("no panic").push(processes);
             });
             eventually("the test waits", || (SMALL.queue().waiting.len() == place + 1).then_some(()));

@@ -39,7 +39,7 @@ pub const DEMO: Plan = Plan { nodes: 3, gateways: 2, witnesses: 2, relayed: fals
 /// One data node and one gateway.
 pub const SMALL: Plan = Plan { nodes: 1, gateways: 1, witnesses: 0, ..DEMO };
 
-/// Like [`SMALL`], and users of an open cluster may edit their messages.
+/// Like [`SMALL`], and users of a cluster without accounts may edit their messages.
 pub const SMALL_WITH_EDITS: Plan = Plan { settings: "[channels]\nedit = true\n", ..SMALL };
 
 /// One data node and two gateways.
@@ -60,7 +60,7 @@ pub fn busy_cluster() -> (Cluster, Load) {
 
 /// A data node's ports.
 #[derive(Clone, Copy)]
-struct Place {
+struct NodePorts {
     listen: SocketAddr,
     /// The address that peers use: the relay's, if there is one.
     address: SocketAddr,
@@ -76,15 +76,15 @@ pub struct Cluster {
     pub client_ports: Vec<SocketAddr>,
     /// Used only if the plan has relays.
     pub links: Links,
-    /// The header `Authorization` for the status and the final check. A closed cluster needs it.
+    /// The header `Authorization` for the status and the final check. A cluster with accounts needs it.
     pub authorization: Option<String>,
-    places: BTreeMap<u32, Place>,
+    places: BTreeMap<u32, NodePorts>,
     /// One for each gateway.
     metrics_ports: Vec<SocketAddr>,
     pub(super) seeds: Vec<SocketAddr>,
-    // In the order of dropping: processes first, then their folder, then the next test's turn.
+    // In the order of dropping: processes first, then their folder, then the next test's permit.
     folder: TempDir,
-    _turn: gate::Turn,
+    _permit: gate::Permit,
 }
 
 impl Cluster {
@@ -93,7 +93,7 @@ impl Cluster {
         Self::start_in(gate::enter_with(plan.nodes as usize + plan.gateways), plan)
     }
 
-    fn start_in(turn: gate::Turn, plan: Plan) -> Self {
+    fn start_in(permit: gate::Permit, plan: Plan) -> Self {
         let folder = TempDir::with_prefix("lockstep-test-").expect("a folder for the cluster");
         std::fs::write(folder.path().join("secret"), format!("{SECRET}\n")).expect("secret");
         let mut cluster = Self {
@@ -107,7 +107,7 @@ impl Cluster {
             metrics_ports: Vec::new(),
             seeds: Vec::new(),
             folder,
-            _turn: turn,
+            _permit: permit,
         };
         for id in 1..=plan.nodes {
             cluster.place(id);
@@ -144,13 +144,13 @@ impl Cluster {
         self.path(&format!("node-{id}-data"))
     }
 
-    fn place(&mut self, id: u32) -> Place {
+    fn place(&mut self, id: u32) -> NodePorts {
         let listen = gate::free_address();
         let address = if self.plan.relayed { gate::free_address() } else { listen };
         if self.plan.relayed {
             self.links.relay(address, &node_name(id), listen).expect("the relay's port is free");
         }
-        let place = Place { listen, address, metrics: gate::free_address() };
+        let place = NodePorts { listen, address, metrics: gate::free_address() };
         self.places.insert(id, place);
         place
     }
@@ -163,7 +163,7 @@ impl Cluster {
         write!(text, "[metrics]\nlisten = \"{}\"\n", place.metrics).expect("a String takes all");
         let config = self.write_config(&node_name(id), &text);
         let mut process = Process::new(&node_name(id), self.folder.path(), &["node", "--config", &config]);
-        process.is_patient = !self.plan.settings.contains("[slow_replica]");
+        process.has_long_timeouts = !self.plan.settings.contains("[slow_replica]");
         process.start();
         self.nodes.insert(id, process);
     }

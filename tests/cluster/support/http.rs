@@ -124,11 +124,11 @@ impl Client {
 
     /// Makes sure that a connection is open, and reconnects if the gateway has closed it. After an error, nothing was
     /// sent.
-    pub fn reach(&mut self, patience: Duration) -> Result<()> {
+    pub fn reach(&mut self, timeout: Duration) -> Result<()> {
         let is_kept = self.open.as_ref().is_some_and(|stream| is_open(stream.get_ref()));
         if !is_kept {
             self.open = None;
-            self.open = Some(self.connect(patience)?);
+            self.open = Some(self.connect(timeout)?);
         }
         Ok(())
     }
@@ -158,8 +158,8 @@ impl Client {
         self.send(&Request::new("GET", path))
     }
 
-    fn connect(&self, patience: Duration) -> Result<BufReader<TcpStream>> {
-        let stream = TcpStream::connect_timeout(&self.address, patience)?;
+    fn connect(&self, timeout: Duration) -> Result<BufReader<TcpStream>> {
+        let stream = TcpStream::connect_timeout(&self.address, timeout)?;
         stream.set_read_timeout(Some(self.timeout))?;
         stream.set_write_timeout(Some(self.timeout))?;
         stream.set_nodelay(true)?;

@@ -17,7 +17,7 @@ const PAUSE_MIN: Duration = Duration::from_millis(5);
 
 /// The outcomes of the writers' posts.
 #[derive(Debug, Default)]
-pub struct Told {
+pub struct Outcomes {
     /// The text and the id of each acknowledged post, in order for each writer.
     pub acked: Vec<(String, String)>,
     /// Texts that must never appear.
@@ -30,7 +30,7 @@ pub struct Told {
     pub waits: Vec<(Instant, Duration)>,
 }
 
-impl Told {
+impl Outcomes {
     /// The longest that any post took.
     pub fn longest_stall(&self) -> Duration {
         self.waits.iter().map(|(_, took)| *took).max().unwrap_or_default()
@@ -47,7 +47,7 @@ impl Told {
 
 pub struct Load {
     done: Arc<AtomicU64>,
-    writers: Writers<Told>,
+    writers: Writers<Outcomes>,
 }
 
 impl Load {
@@ -90,8 +90,8 @@ impl Load {
     }
 
     /// Lets each writer finish its current post, and returns all outcomes.
-    pub fn finish(self) -> Told {
-        let mut told = Told::default();
+    pub fn finish(self) -> Outcomes {
+        let mut told = Outcomes::default();
         for own in self.writers.finish() {
             told.add(own);
         }
@@ -107,8 +107,8 @@ enum Verdict {
     Again,
 }
 
-fn run(writer: &Writer, interval: Duration, limit: &impl Fn() -> u64, done: &AtomicU64) -> Told {
-    let mut told = Told::default();
+fn run(writer: &Writer, interval: Duration, limit: &impl Fn() -> u64, done: &AtomicU64) -> Outcomes {
+    let mut told = Outcomes::default();
     let mut clients = writer.clients();
     let (mut number, begun) = (0, Instant::now());
     while !writer.is_stopped() {

@@ -1,4 +1,4 @@
-//! An on-call team in a closed cluster, and the requests of its sources.
+//! An on-call team in a cluster with accounts, and the requests of its sources.
 
 use super::accounts::{Person, closed};
 use super::client_port;

@@ -25,7 +25,7 @@ pub fn url(gateway: SocketAddr) -> String {
     format!("http://{gateway}")
 }
 
-/// Signs in to an open cluster, joins and opens a channel, and waits until events are live.
+/// Signs in to a cluster without accounts, joins and opens a channel, and waits until events are live.
 pub fn enter(browser: &mut Browser, gateway: SocketAddr, user: &str, channel: &str) {
     sign_in(browser, gateway, user, channel);
     browser.until("live events", LIVE);

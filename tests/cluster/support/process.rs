@@ -19,7 +19,7 @@ pub const BINARY: &str = env!("CARGO_BIN_EXE_lockstep");
 const TICKS_PER_SECOND: f64 = 100.0;
 
 /// A busy machine must not get a test's node set aside, and a test that kills a node often must not wait for minutes.
-const PATIENCE: [(&str, &str); 2] =
+const LONG_TIMEOUTS: [(&str, &str); 2] =
     [("LOCKSTEP__SLOW_REPLICA__LIMIT_MS", "2000"), ("LOCKSTEP__SLOW_REPLICA__PROBATION_MS", "100")];
 
 /// Which program a process runs, oldest first.
@@ -82,8 +82,8 @@ impl Release {
             return TODAY.get_or_init(|| std::env::var_os("LOCKSTEP_TEST_BINARY").unwrap_or(BINARY.into()).into());
         };
         let old = &OLD[self as usize];
-        // The compiler needs all cores. The turn comes first, or a test with a turn could wait for a test without one.
-        let _turn = old.get().is_none().then(gate::enter_alone);
+        // The compiler needs all cores. The permit comes first, or a test with a permit could wait for a test without one.
+        let _permit = old.get().is_none().then(gate::enter_alone);
         old.get_or_init(|| old_binary(number))
     }
 }
@@ -102,8 +102,8 @@ fn old_binary(number: u8) -> PathBuf {
 pub struct Process {
     /// `node-1`, `gateway-2`.
     pub name: String,
-    /// Whether `PATIENCE` overrides the settings.
-    pub is_patient: bool,
+    /// Whether `LONG_TIMEOUTS` overrides the settings.
+    pub has_long_timeouts: bool,
     release: Release,
     args: Vec<String>,
     variables: Vec<(String, String)>,
@@ -118,7 +118,7 @@ impl Process {
         let log = folder.join(format!("{name}.log"));
         Self {
             name: name.to_owned(),
-            is_patient: true,
+            has_long_timeouts: true,
             release: NEXT.get(),
             args,
             variables: NEXT_VARIABLES.with_borrow(Vec::clone),
@@ -149,8 +149,8 @@ impl Process {
         if release >= Release::Fourth {
             command.env("LOCKSTEP__DISK__RESERVE_BYTES", "0"); // Dozens of nodes share this disk.
         }
-        if release >= Release::Fourth && self.is_patient {
-            command.envs(PATIENCE);
+        if release >= Release::Fourth && self.has_long_timeouts {
+            command.envs(LONG_TIMEOUTS);
         }
         command.args(&self.args).envs(self.variables.iter().cloned()).env_remove("RUST_LOG");
         command.stdin(Stdio::null()).stdout(lines()).stderr(lines());

@@ -1,6 +1,6 @@
 //! A cluster that `lockstep init` wrote, with its usual ports. Each machine is a loopback address of its own.
 
-use super::gate::{self, Turn, eventually};
+use super::gate::{self, Permit, eventually};
 use super::process::{BINARY, Process};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -40,7 +40,7 @@ pub struct Site {
     folder: TempDir,
     /// The first three numbers of each address.
     network: String,
-    _turn: Turn,
+    _permit: Permit,
 }
 
 impl Site {
@@ -59,7 +59,7 @@ impl Site {
             processes: BTreeMap::new(),
             folder: TempDir::with_prefix("lockstep-site-").expect("a folder"),
             network,
-            _turn: gate::enter_with(processes),
+            _permit: gate::enter_with(processes),
         }
     }
 

@@ -13,10 +13,10 @@ pub(super) fn body_lines(
     gateway: SocketAddr,
     headers: &str,
     path: &str,
-    patience: Duration,
+    timeout: Duration,
 ) -> impl Iterator<Item = String> + use<> {
     let mut stream = TcpStream::connect(gateway).expect("a connection");
-    stream.set_read_timeout(Some(patience)).expect("a limit");
+    stream.set_read_timeout(Some(timeout)).expect("a limit");
     write!(stream, "GET {path} HTTP/1.1\r\nHost: test\r\n{headers}\r\n").expect("sent");
     let mut reader = BufReader::new(stream);
     reader.by_ref().lines().map_while(Result::ok).take_while(|header| !header.is_empty()).for_each(drop);
@@ -27,8 +27,8 @@ pub(super) fn body_lines(
     })
 }
 
-fn lines_at(gateway: SocketAddr, bearer: &str, path: &str, patience: Duration) -> impl Iterator<Item = String> + use<> {
-    let mut lines = body_lines(gateway, &format!("Authorization: {bearer}\r\n"), path, patience);
+fn lines_at(gateway: SocketAddr, bearer: &str, path: &str, timeout: Duration) -> impl Iterator<Item = String> + use<> {
+    let mut lines = body_lines(gateway, &format!("Authorization: {bearer}\r\n"), path, timeout);
     assert!(lines.any(|line| line.starts_with("id: ")), "the stream has begun");
     lines
 }

@@ -1,4 +1,4 @@
-//! A closed cluster with one browser, for tests of what the page shows and stores.
+//! A cluster with accounts with one browser, for tests of what the page shows and stores.
 
 use super::accounts::operator;
 use super::browser::{Browser, LAPTOP};
@@ -25,7 +25,7 @@ pub fn row(id: &str) -> String {
     format!(r#"[data-testid=message][data-id="{id}"]"#)
 }
 
-/// A closed cluster. The admin ada has a browser, and bob writes through the API.
+/// A cluster with accounts. The admin ada has a browser, and bob writes through the API.
 pub struct Team {
     pub ada: Browser,
     bob: String,

@@ -6,7 +6,7 @@
 use crate::support::gate::WIDE;
 use crate::support::harness::Cluster;
 use crate::support::http::{Client, Reply, Request};
-use crate::support::load::Told;
+use crate::support::load::Outcomes;
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
@@ -32,7 +32,7 @@ struct Shared {
 
 pub struct Clients {
     shared: Arc<Shared>,
-    threads: Vec<JoinHandle<Told>>,
+    threads: Vec<JoinHandle<Outcomes>>,
 }
 
 impl Clients {
@@ -75,9 +75,9 @@ impl Clients {
     }
 
     /// Lets each client finish its text. Fails if any request failed.
-    pub fn finish(self) -> Told {
+    pub fn finish(self) -> Outcomes {
         self.shared.stop.store(true, Ordering::Relaxed);
-        let mut told = Told::default();
+        let mut told = Outcomes::default();
         for thread in self.threads {
             let of_one = thread.join().expect("a client does not panic");
             told.acked.extend(of_one.acked);
@@ -99,17 +99,17 @@ struct One {
     /// Each gateway's counter at the time of the last request to it.
     asked: Vec<u64>,
     next: usize,
-    told: Told,
+    told: Outcomes,
 }
 
 impl One {
     fn new(number: usize, shared: Arc<Shared>) -> Self {
         let connections = shared.gateways.iter().map(|(address, _)| Client::new(*address)).collect();
         let asked = vec![0; shared.gateways.len()];
-        Self { name: format!("client{number}"), shared, connections, asked, next: number, told: Told::default() }
+        Self { name: format!("client{number}"), shared, connections, asked, next: number, told: Outcomes::default() }
     }
 
-    fn run(&mut self) -> Told {
+    fn run(&mut self) -> Outcomes {
         for number in 1.. {
             if self.shared.stop.load(Ordering::Relaxed) {
                 break;

@@ -13,7 +13,7 @@ use crate::support::check::all_is_there_once_on_every_replica;
 use crate::support::gate::{self, eventually};
 use crate::support::harness::{Cluster, DEMO, Plan, SMALL, SOME, gateway_name, node_name};
 use crate::support::http::{Client, Request};
-use crate::support::load::{Load, Told};
+use crate::support::load::{Load, Outcomes};
 use crate::support::process::Process;
 use crate::support::process::Release::{self, Today};
 use lockstep::backup::{self, BackupError};
@@ -55,8 +55,8 @@ struct Confirmed {
 struct Claim {
     /// Stops the tests of other test programs.
     _port: TcpListener,
-    _turn: gate::Turn,
-    /// Stops the tests of this program, which take no turn while they wait.
+    _permit: gate::Permit,
+    /// Stops the tests of this program, which take no permit while they wait.
     _lock: MutexGuard<'static, ()>,
 }
 
@@ -79,7 +79,7 @@ impl Machines {
         let number = old.number().expect("an old release");
         let address = |machine: u32, port: u16| format!("127.76.{number}.{machine}:{port}");
         let lock = LOCKS[old as usize].lock().unwrap_or_else(PoisonError::into_inner);
-        let turn = gate::enter_with(2 * MACHINES as usize);
+        let permit = gate::enter_with(2 * MACHINES as usize);
         let port = eventually("the addresses are free", || TcpListener::bind(address(1, CLAIM_PORT)).ok());
 
         let mut cluster = Cluster::start(Plan { nodes: 0, gateways: 0, ..DEMO });
@@ -106,7 +106,7 @@ impl Machines {
             cluster.client_ports.push(client_port);
         }
 
-        let claim = Claim { _port: port, _turn: turn, _lock: lock };
+        let claim = Claim { _port: port, _permit: permit, _lock: lock };
         Self { load: None, cluster, old, old_posts: Vec::new(), new_posts: Vec::new(), _claim: claim }
     }
 
@@ -251,8 +251,8 @@ impl Machines {
         let mut later = self.load.take().map(Load::finish).unwrap_or_default();
         later.acked.append(&mut self.new_posts);
         let optional = later.acked.iter().map(|(text, _)| text).chain(&later.unknown).cloned().collect();
-        let in_backup = Told { acked: self.old_posts.clone(), unknown: optional, ..Told::default() };
-        let in_cluster = Told { acked: [self.old_posts.clone(), later.acked].concat(), ..later };
+        let in_backup = Outcomes { acked: self.old_posts.clone(), unknown: optional, ..Outcomes::default() };
+        let in_cluster = Outcomes { acked: [self.old_posts.clone(), later.acked].concat(), ..later };
 
         let folder = tempfile::tempdir().expect("a folder");
         let backup = folder.path().join("copy.backup");

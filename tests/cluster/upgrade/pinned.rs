@@ -1,12 +1,12 @@
-//! Checks the current program against the peer messages, vault records and API responses that old releases wrote.
+//! Checks the current program against the peer messages, metadata records and API responses that old releases wrote.
 //!
 //! The files are in `tests/fixtures`, where the `README.md` of each release explains them. `team.rs` starts the gateways
 //! for the responses. Logs and data directories are tested in `tests/replay.rs` and
 //! `actors/tests/releases.rs`.
 
 pub mod exchange;
+mod metadata;
 mod variants;
-mod vault;
 mod wire;
 
 use exchange::{Answer, Session, parse};

@@ -17,7 +17,7 @@ use std::process::Command;
 pub const BACKUPS: [&str; 2] = ["closed-whole.backup", "closed-changes.backup"];
 const STORY: [&str; 3] = ["api-first.txt", "api-second.txt", "api-stored.txt"];
 
-/// A closed cluster, and its tokens.
+/// A cluster with accounts, and its tokens.
 pub struct Team {
     /// The number of the release whose story the team lives.
     pub story: u8,
@@ -30,7 +30,7 @@ pub struct Team {
 }
 
 impl Team {
-    /// An open cluster of the program `release`, for the story of `old`.
+    /// A cluster without accounts of the program `release`, for the story of `old`.
     pub fn start(old: Release, release: Release) -> Self {
         release.is_next();
         let push_service = PushService::start();

@@ -67,7 +67,7 @@ fn check_sound(packet: &[u8]) {
     assert_eq!(sound(sent.packed(111)).unpacked().map(|received| received.opus), Some(sent.opus));
 }
 
-fuzz_target!(init: child::raise_wall(), |data: &[u8]| {
+fuzz_target!(init: child::raise_boundary(), |data: &[u8]| {
     let mut parts = data.splitn(2, |byte| *byte == 0);
     let [offer, packet] = std::array::from_fn(|_| parts.next().unwrap_or_default());
     child::run(|| check_session(String::from_utf8_lossy(offer).into_owned(), packet));

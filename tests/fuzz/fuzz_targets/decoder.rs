@@ -41,7 +41,7 @@ fn check_picture(data: &[u8], format: image::ImageFormat) {
     assert_eq!(shown_size(&jpeg), Some(pixels));
 }
 
-fuzz_target!(init: child::raise_wall(), |data: &[u8]| {
+fuzz_target!(init: child::raise_boundary(), |data: &[u8]| {
     child::run(|| match image::guess_format(data) {
         Ok(format) => check_picture(data, format),
         Err(_) => check_page(data),

@@ -14,7 +14,7 @@ use lockstep::settings::{Role, Settings};
 use lockstep_actors::gateway::{ClientRequest, ClusterReport, GatewayHandle};
 use lockstep_chat::{
     Action, Channel, ChannelName, CreateChannel, File, FileInfo, FileName, Found, Message, MimeType, OpenConversation,
-    Outcome, PiecePlace, Query, ReadFile, ReadHistory, ReadMessage, ReadReplies, ReadSearch, ReadStars, ReadStarsOf,
+    Outcome, ChunkLocation, Query, ReadFile, ReadHistory, ReadMessage, ReadReplies, ReadSearch, ReadStars, ReadStarsOf,
     ReadWithoutHiddenReplies, RemoveChannel, Text, Token, TokenId, TokenKind, UserName,
 };
 use lockstep_gateway::error::PROBLEM_JSON;
@@ -83,7 +83,7 @@ fn found(query: &Query) -> Result<Found, OperationError> {
         Query::Members(_) => Found::Members { members: Vec::new(), has_more: false },
         Query::File(ReadFile { id }) => Found::File { file: File { id: *id, info: info() }, received: 3 },
         Query::FilePart(_) => Found::FilePart(Packed(b"abc".to_vec())),
-        Query::Piece(_) => Found::Piece(PiecePlace::Store),
+        Query::Piece(_) => Found::Piece(ChunkLocation::Store),
         Query::Token(_) => {
             let user = UserName::new("ada").expect("a name");
             Found::Token(Token::new(user, TokenId(OLDEST), TokenKind::Browser))

@@ -1,13 +1,13 @@
 //! Shared code of the fuzz targets. Each file in `fuzz_targets` describes its input and its checks.
 //!
 //! - [`client`]: the client API over a mock cluster
-//! - [`team`]: a closed cluster without replication, over the real store
+//! - [`team`]: a cluster with accounts without replication, over the real store
 //! - [`port`]: the client port of that cluster, with its web sockets
 //! - [`store`]: a storage in memory, with sample data
 //! - [`messages`]: nearly valid peer messages
 //! - [`lone`]: one node, whose peers the fuzzer plays
 //! - [`mock`]: an HTTP server whose answers the fuzzer chooses
-//! - [`child`]: the wall around the code of a child process
+//! - [`child`]: the panic boundary around the code of a child process
 //! - [`import`]: the checks of an imported export
 //! - [`seeds`]: writes seeds in the present formats
 

@@ -17,7 +17,7 @@ use lockstep::settings::{Role, Settings};
 use lockstep_gateway::auth::secrets::hash;
 use lockstep_gateway::endpoint::site::{Page, Site};
 use lockstep_gateway::server::dispatch::configure;
-use lockstep_gateway::upkeep::directory::{Directory, Scim};
+use lockstep_gateway::maintenance::directory::{Directory, Scim};
 use serde_json::Value;
 use std::pin::Pin;
 use std::rc::Rc;
@@ -68,7 +68,7 @@ impl Port {
     /// Like `lockstep set scim`.
     pub fn allow_scim(&self, token: &str) {
         let allow = |directory: &mut Directory| directory.scim = Some(Scim { token: hash(token), changed_at: None });
-        assert!(self.system.block_on(self.site.api.service.change_vault(allow)).is_ok(), "the vault takes the token");
+        assert!(self.system.block_on(self.site.api.service.change_metadata(allow)).is_ok(), "the vault takes the token");
     }
 
     /// Returns the status and the body. Panics at a status of 500 or more, because the cluster is healthy.

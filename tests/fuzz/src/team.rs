@@ -1,4 +1,4 @@
-//! A closed cluster without replication: the real store in memory answers each call at once.
+//! A cluster with accounts without replication: the real store in memory answers each call at once.
 //!
 //! The users are ada and bob. Both can use `general`, and only bob can use [`private`].
 

@@ -96,7 +96,7 @@ pub fn report(me: Peer, role: NodeRole, view: &Arc<View>, applied: u64) -> NodeA
         certificates: vec![certificate("gateway-1", "clients", 1_700_000_000 + applied.0)],
         speaks: 9,
         cluster_version: 8,
-        upkeep: None,
+        maintenance: None,
     };
     NodeAnswer { address: me.address, voter: Some(me.voter), report: Ok(answer) }
 }

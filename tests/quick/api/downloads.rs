@@ -7,7 +7,7 @@ use futures_util::future::BoxFuture;
 use lockstep::gateway::site;
 use lockstep::settings::{Role, Settings};
 use lockstep_actors::gateway::{ClientRequest, ClusterReport, GatewayHandle};
-use lockstep_chat::{File, FileInfo, FileName, Found, MimeType, PiecePlace, Query, ReadFile};
+use lockstep_chat::{ChunkLocation, File, FileInfo, FileName, Found, MimeType, Query, ReadFile};
 use lockstep_gateway::server::dispatch::configure;
 use lockstep_net::acceptor::count_activity;
 use lockstep_protocol::change::Change;
@@ -19,7 +19,7 @@ use std::future::pending;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// An open cluster with a file of three parts.
+/// A cluster without accounts with a file of three parts.
 struct OneFile;
 
 impl GatewayHandle for OneFile {
@@ -29,8 +29,8 @@ impl GatewayHandle for OneFile {
         let found = match call {
             ClientRequest::Read(Query::File(ReadFile { id })) => Found::File { file: File { id, info }, received: 3 },
             ClientRequest::Read(Query::FilePart(_)) => Found::FilePart(Packed(b"x".to_vec())),
-            ClientRequest::Read(Query::Piece(_)) => Found::Piece(PiecePlace::Store),
-            _ => Found::Access { is_closed: false, account: None },
+            ClientRequest::Read(Query::Piece(_)) => Found::Piece(ChunkLocation::Store),
+            _ => Found::Access { has_accounts: false, account: None },
         };
         async { Answer::Read(found, Receipt { view: ViewNumber(1), index: Index(1), copies: 0 }) }.boxed()
     }

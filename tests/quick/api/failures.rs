@@ -78,6 +78,6 @@ async fn a_query_that_always_needs_a_token_does_not_make_the_cluster_count_as_cl
     let service = ClientService::new(fake.clone(), SESSIONS);
     let refused = Answer::Failed(OperationError::Refused(Refusal::Unauthenticated));
     fake.answers.lock().expect("answers").extend([refused.clone(), refused]);
-    assert!(service.read(ReadTokens { user: ada() }).await.is_err() && !service.is_closed());
-    assert!(service.read(ReadMessage { id: ID }).await.is_err() && service.is_closed());
+    assert!(service.read(ReadTokens { user: ada() }).await.is_err() && !service.has_accounts());
+    assert!(service.read(ReadMessage { id: ID }).await.is_err() && service.has_accounts());
 }

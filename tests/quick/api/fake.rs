@@ -41,7 +41,7 @@ pub struct Fake {
     pub feeds: Mutex<VecDeque<Feed>>,
     /// The answer to one fetch of a client that is behind the buffer.
     pub older_feed: Mutex<Option<Feed>>,
-    pub is_closed: Mutex<bool>,
+    pub has_accounts: Mutex<bool>,
     pub refuses_access: Mutex<bool>,
     /// If this is set, every secret stands for this token, and records of its use succeed.
     pub token: Mutex<Option<Token>>,
@@ -61,8 +61,8 @@ impl GatewayHandle for Fake {
                 return async { Answer::Failed(lockstep_chat::Refusal::Unauthenticated.into()) }.boxed();
             }
 
-            let is_closed = *self.is_closed.lock().expect("access");
-            let found = Found::Access { is_closed, account: None };
+            let has_accounts = *self.has_accounts.lock().expect("access");
+            let found = Found::Access { has_accounts, account: None };
             let receipt = Receipt { index: Index(u64::MAX), ..READ_RECEIPT };
             return async move { Answer::Read(found, receipt) }.boxed();
         }

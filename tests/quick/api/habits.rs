@@ -158,7 +158,7 @@ async fn only_cross_site_requests_without_a_preflight_are_refused() {
     }
 }
 
-/// A browser sends such a request without a preflight, and an open cluster takes files from anybody.
+/// A browser sends such a request without a preflight, and a cluster without accounts takes files from anybody.
 #[actix_rt::test]
 async fn a_page_of_another_website_cannot_upload_a_file() {
     let headers = [("Sec-Fetch-Site", "cross-site"), ("Content-Type", "text/plain")];

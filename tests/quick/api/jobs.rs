@@ -3,7 +3,7 @@
 use super::fake::Server;
 use lockstep_chat::Label;
 use lockstep_gateway::error::ServiceError;
-use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn, drive};
+use lockstep_gateway::job::{Job, JobContext, JobError, Runner, Schedule, drive};
 use lockstep_gateway::state::ClientApi;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -28,7 +28,7 @@ impl<const IS_FOR_FIRST: bool> Job for Planned<IS_FOR_FIRST> {
         Ok((2..5).contains(&self.round))
     }
 
-    async fn run(&mut self, _: &Turn<'_>) -> Result<(), JobError> {
+    async fn run(&mut self, _: &JobContext<'_>) -> Result<(), JobError> {
         match self.round {
             2 => Err(JobError::Failed("planted".into())),
             3 => Err(ServiceError::Internal("planted").into()),

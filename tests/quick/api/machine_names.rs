@@ -2,7 +2,7 @@
 
 use super::cluster::{report, view_7};
 use super::fake::{Reply, Server};
-use lockstep_actors::gateway::{GatewayContact, Upkeep};
+use lockstep_actors::gateway::{GatewayContact, Maintenance};
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{Label, Scope, Token, TokenId, TokenKind, UserName};
 use lockstep_protocol::ids::{Address, Incarnation, NodeId, Peer, Voter};
@@ -20,7 +20,7 @@ fn first_machine(kind: TokenKind) -> Server {
         ("LOCKSTEP__GATEWAY__SUBDOMAIN", "1"),
         ("LOCKSTEP__GATEWAY__ALLOWED_ORIGINS", WIKI),
     ]);
-    *server.fake.is_closed.lock().expect("a flag") = true;
+    *server.fake.has_accounts.lock().expect("a flag") = true;
     let token = Token::new(UserName::new("ada").expect("a name"), TokenId(now()), kind);
     *server.fake.token.lock().expect("token") = Some(token);
     let contact = |number| GatewayContact {
@@ -36,8 +36,8 @@ fn first_machine(kind: TokenKind) -> Server {
     };
     let node = Peer { voter: Voter::Replica(NodeId(3)), incarnation: Incarnation(1), address: Address::new("n:1") };
     let mut answer = report(node.clone(), Role::Primary, &view_7(&node, &node, None), 1);
-    answer.report.as_mut().expect("a report").upkeep =
-        Some(Upkeep { gateways: vec![contact(1), contact(2)], ..Upkeep::default() });
+    answer.report.as_mut().expect("a report").maintenance =
+        Some(Maintenance { gateways: vec![contact(1), contact(2)], ..Maintenance::default() });
     server.fake.report.lock().expect("report").nodes = vec![answer];
     server
 }

@@ -129,7 +129,7 @@ async fn a_revoked_token_takes_no_further_place_of_its_owner() {
 
 /// Sends `OFFICE` unseen tokens before the primary gives this answer to any. Returns how many requests were served.
 async fn served_at_once(lookup: Answer) -> usize {
-    // On a stalled machine, the user exceeds their share of time. The gateway then confirms a valid token once more.
+    // On a stalled machine, the user exceeds their quota of time. The gateway then confirms a valid token once more.
     let lookups_max = if matches!(lookup, Answer::Failed(_)) { 1 } else { 2 };
     let server = Server::with(&SLOW);
     let gate = server.fake.gate.lock().await;

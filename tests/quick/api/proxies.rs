@@ -5,10 +5,10 @@ use lockstep_actors::gateway::ClientRequest;
 use lockstep_chat::{Caller, Found, Proof, Query, Refusal, UserName};
 use lockstep_protocol::operation::Answer;
 
-/// A gateway of a closed cluster, which has heard that it is closed.
+/// A gateway of a cluster with accounts, which has heard that it is closed.
 async fn closed(trusted: &str) -> Server {
     let server = Server::with(&[("LOCKSTEP__GATEWAY__SIGN_IN_PROXIES", trusted)]);
-    *server.fake.is_closed.lock().expect("access") = true;
+    *server.fake.has_accounts.lock().expect("access") = true;
     assert_eq!(server.get("/v1/session").await.body["cluster"], "closed");
     server
 }
@@ -37,7 +37,7 @@ async fn rights_a_closed_cluster_believes_a_name_that_a_trusted_proxy_gives() {
 async fn rights_a_refused_write_tells_the_gateway_that_the_cluster_was_closed() {
     let server = Server::with(&[("LOCKSTEP__GATEWAY__SIGN_IN_PROXIES", "127.0.0.1")]);
     assert_eq!(server.get("/v1/session").await.body["cluster"], "open");
-    *server.fake.is_closed.lock().expect("access") = true;
+    *server.fake.has_accounts.lock().expect("access") = true;
     for answer in [Answer::Failed(Refusal::Unauthenticated.into()), written()] {
         let named = [("Lockstep-User", "ada")];
         server.will_answer(answer).send("POST", "/v1/channels/%23general/messages", &named, b"text=hi").await;

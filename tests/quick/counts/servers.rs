@@ -23,7 +23,7 @@ use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::timeout;
 
 const GATEWAYS: usize = 2;
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The cluster, as one gateway sees it.
 struct Link {
@@ -140,7 +140,7 @@ impl Servers {
 
     async fn until_heard(&self, entry: Index) {
         for heard in &self.heard {
-            timeout(PATIENCE, reach(heard.clone(), entry)).await.expect("each gateway hears of the expected write");
+            timeout(TIMEOUT, reach(heard.clone(), entry)).await.expect("each gateway hears of the expected write");
         }
     }
 

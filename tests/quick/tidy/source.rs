@@ -153,7 +153,7 @@ fn expand_list(prefix: &str, text: &str, paths: &mut BTreeSet<String>) -> usize 
 
 /// The state of the lexer.
 #[derive(Clone, Copy)]
-enum Place {
+enum LexerState {
     Code,
     LineComment,
     BlockComment,
@@ -165,11 +165,11 @@ enum Place {
 fn blank(text: &str) -> String {
     let bytes = text.as_bytes();
     let mut out = Vec::with_capacity(bytes.len());
-    let mut place = Place::Code;
+    let mut place = LexerState::Code;
     while out.len() < bytes.len() {
         let rest = &bytes[out.len()..];
         let (length, next) = advance(place, rest, out.last().copied());
-        let keep = matches!((place, next), (Place::Code, Place::Code)) && !is_character(rest, length);
+        let keep = matches!((place, next), (LexerState::Code, LexerState::Code)) && !is_character(rest, length);
         out.extend(rest[..length].iter().map(|b| if keep || *b == b'\n' { *b } else { b' ' }));
         place = next;
     }
@@ -177,34 +177,36 @@ fn blank(text: &str) -> String {
 }
 
 /// The length of the next token in bytes, and the state after it.
-fn advance(place: Place, rest: &[u8], before: Option<u8>) -> (usize, Place) {
+fn advance(place: LexerState, rest: &[u8], before: Option<u8>) -> (usize, LexerState) {
     match place {
-        Place::Code => advance_code(rest, before),
-        Place::LineComment if rest[0] == b'\n' => (1, Place::Code),
-        Place::LineComment => (1, Place::LineComment),
-        Place::BlockComment if rest.starts_with(b"*/") => (2, Place::Code),
-        Place::BlockComment => (1, Place::BlockComment),
-        Place::Text(None) if rest[0] == b'\\' => (2.min(rest.len()), place),
-        Place::Text(None) if rest[0] == b'"' => (1, Place::Code),
-        Place::Text(Some(hashes)) if rest[0] == b'"' && count_hashes(&rest[1..]) >= hashes => (1 + hashes, Place::Code),
-        Place::Text(_) => (1, place),
+        LexerState::Code => advance_code(rest, before),
+        LexerState::LineComment if rest[0] == b'\n' => (1, LexerState::Code),
+        LexerState::LineComment => (1, LexerState::LineComment),
+        LexerState::BlockComment if rest.starts_with(b"*/") => (2, LexerState::Code),
+        LexerState::BlockComment => (1, LexerState::BlockComment),
+        LexerState::Text(None) if rest[0] == b'\\' => (2.min(rest.len()), place),
+        LexerState::Text(None) if rest[0] == b'"' => (1, LexerState::Code),
+        LexerState::Text(Some(hashes)) if rest[0] == b'"' && count_hashes(&rest[1..]) >= hashes => {
+            (1 + hashes, LexerState::Code)
+        }
+        LexerState::Text(_) => (1, place),
     }
 }
 
-fn advance_code(rest: &[u8], before: Option<u8>) -> (usize, Place) {
+fn advance_code(rest: &[u8], before: Option<u8>) -> (usize, LexerState) {
     let in_name = before.is_some_and(|b| b.is_ascii_alphanumeric() || b == b'_');
     if rest.starts_with(b"//") {
-        (2, Place::LineComment)
+        (2, LexerState::LineComment)
     } else if rest.starts_with(b"/*") {
-        (2, Place::BlockComment)
+        (2, LexerState::BlockComment)
     } else if rest[0] == b'"' {
-        (1, Place::Text(None))
+        (1, LexerState::Text(None))
     } else if let (Some(quote), false) = (raw_quote(rest), in_name) {
-        (quote + 1, Place::Text(Some(count_hashes(&rest[1..]))))
+        (quote + 1, LexerState::Text(Some(count_hashes(&rest[1..]))))
     } else if rest[0] == b'\'' {
-        (character(rest).unwrap_or(1), Place::Code)
+        (character(rest).unwrap_or(1), LexerState::Code)
     } else {
-        (utf8_length(rest[0]), Place::Code)
+        (utf8_length(rest[0]), LexerState::Code)
     }
 }
 

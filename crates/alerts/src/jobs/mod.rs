@@ -9,8 +9,8 @@ pub mod watch;
 use lockstep_chat::JobName;
 use lockstep_gateway::error::{ApiError, ServiceError};
 use lockstep_gateway::job::{JobError, Status};
+use lockstep_gateway::maintenance::Stored;
 use lockstep_gateway::state::ClientApi;
-use lockstep_gateway::upkeep::Stored;
 use std::sync::atomic::Ordering;
 
 fn is_on(api: &ClientApi) -> bool {

@@ -15,13 +15,13 @@ use lockstep_chat::{
     TeamView, Text, mentioned,
 };
 use lockstep_gateway::error::{ApiError, ServiceError};
-use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
+use lockstep_gateway::job::{Job, JobContext, JobError, Runner, Schedule, Status};
+use lockstep_gateway::maintenance::Stored;
+use lockstep_gateway::maintenance::machines::team_clock;
 use lockstep_gateway::service::own_bot;
 use lockstep_gateway::state::ClientApi;
-use lockstep_gateway::upkeep::Stored;
-use lockstep_gateway::upkeep::machines::team_clock;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::walls::{self, Wall};
+use lockstep_protocol::panic_boundaries::{self, PanicBoundary};
 use std::collections::BTreeMap;
 use std::pin::pin;
 use std::time::{Duration, Instant};
@@ -69,25 +69,25 @@ impl Round {
 async fn serve_team(api: &ClientApi, team: Option<TeamId>, timers: Vec<AlertTimer>) -> Result<(), ApiError> {
     let view = if team.is_some() { api.service.read_as_operator(ReadOnCallTeams { team }).await?.pop() } else { None };
 
-    let walled = async |timer: AlertTimer| {
+    let contained = async |timer: AlertTimer| {
         let firing = pin!(fire(api, timer, view.as_ref()));
-        Wall::Job.try_around(firing).await
+        PanicBoundary::Job.try_around(firing).await
     };
-    let results: Vec<_> = stream::iter(timers).map(&walled).buffer_unordered(TEAM_TIMERS_AT_ONCE).collect().await;
+    let results: Vec<_> = stream::iter(timers).map(&contained).buffer_unordered(TEAM_TIMERS_AT_ONCE).collect().await;
     results.into_iter().collect()
 }
 
 async fn fire(api: &ClientApi, timer: AlertTimer, view: Option<&TeamView>) -> Result<(), ApiError> {
-    walls::plant("alert_timer", &timer);
+    panic_boundaries::plant("alert_timer", &timer);
     let mut duty = Duty { now: team_now(api), ..Duty::default() };
     if let Some(TeamView { team, .. }) = view {
         duty = duty_of(api, team).await;
         duty.shift_end = matches!(timer.task, AlertTask::Review { .. }).then(|| shift_at(team, duty.now).until);
     }
 
-    let words = Wall::Job.around(pin!(notices::of(api, &timer.task, view, &duty))).await.ok().flatten();
+    let words = PanicBoundary::Job.around(pin!(notices::of(api, &timer.task, view, &duty))).await.ok().flatten();
     let text = Text::new(words.as_deref().unwrap_or(notices::FIXED))?;
-    let mentions = Wall::Job.catch(|| mentioned(text.as_str())).unwrap_or_default();
+    let mentions = PanicBoundary::Job.catch(|| mentioned(text.as_str())).unwrap_or_default();
     let due = DueTimer { timer, duty, text, mentions }.into();
 
     match api.service.write_by(&own_bot::caller(), FireAlertTimer { due }).await.map_err(ApiError::from) {
@@ -109,7 +109,7 @@ async fn read_clock(api: web::Data<ClientApi>) {
     let own = wall_clock::now();
     let answered_at = Instant::now();
 
-    if let Ok(Some(median)) = Wall::Job.catch(|| team_clock(&report)) {
+    if let Ok(Some(median)) = PanicBoundary::Job.catch(|| team_clock(&report)) {
         api.watched.findings().clock = Some((time_at_answer(median, answered_at - asked_at, own), answered_at));
     }
 }
@@ -147,11 +147,11 @@ impl Job for StepsJob {
         Ok(super::is_on(api))
     }
 
-    async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
-        self.renew_clock(turn.api).await;
-        let Round(teams) = Round::read(turn.api).await?;
+    async fn run(&mut self, context: &JobContext<'_>) -> Result<(), JobError> {
+        self.renew_clock(context.api).await;
+        let Round(teams) = Round::read(context.api).await?;
 
-        let served = stream::iter(teams).map(|(team, timers)| serve_team(turn.api, team, timers));
+        let served = stream::iter(teams).map(|(team, timers)| serve_team(context.api, team, timers));
         let results: Vec<_> = served.buffer_unordered(TEAMS_AT_ONCE).collect().await;
         results.into_iter().try_for_each(|result| result.map_err(super::job_error))
     }

@@ -11,22 +11,22 @@ use lockstep_chat::{
     SourceId,
 };
 use lockstep_gateway::error::{ApiError, ServiceError};
-use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
+use lockstep_gateway::job::{Job, JobContext, JobError, Runner, Schedule, Status};
+use lockstep_gateway::maintenance::Stored;
+use lockstep_gateway::maintenance::findings::ROUND;
+use lockstep_gateway::maintenance::problems::Kind;
 use lockstep_gateway::state::ClientApi;
-use lockstep_gateway::upkeep::Stored;
-use lockstep_gateway::upkeep::findings::ROUND;
-use lockstep_gateway::upkeep::problems::Kind;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Instant;
 
 /// The causes of the problems that the admins have heard of, by id.
-type Told<'a> = BTreeMap<&'a str, &'a str>;
+type Reported<'a> = BTreeMap<&'a str, &'a str>;
 /// The ids of a source's open alerts, by the hash of their key.
 type Open = BTreeMap<[u8; 32], AlertId>;
 
 #[derive(Debug, Default)]
 struct Plan<'a> {
-    fire: Told<'a>,
+    fire: Reported<'a>,
     resolve: Vec<AlertId>,
     /// The problems that need no further alert, once the plan is carried out.
     reported: BTreeSet<String>,
@@ -54,7 +54,7 @@ fn rings(kind: Kind) -> bool {
 }
 
 /// A problem stays told for a while after it is mended. So only one of a `present` kind rings.
-fn plan<'a>(told: &Told<'a>, present: &[Kind], reported: &BTreeSet<String>, mut open: Open) -> Plan<'a> {
+fn plan<'a>(told: &Reported<'a>, present: &[Kind], reported: &BTreeSet<String>, mut open: Open) -> Plan<'a> {
     let mut plan = Plan::default();
     for (&id, &cause) in told {
         let is_open = open.remove(blake3::hash(id.as_bytes()).as_bytes()).is_some();
@@ -95,7 +95,7 @@ async fn open_alerts(intake: &Intake<'_>) -> Result<Open, ServiceError> {
 /// Returns the new value of `reported`.
 async fn mirror(
     intake: Intake<'_>,
-    told: &Told<'_>,
+    told: &Reported<'_>,
     reported: Option<BTreeSet<String>>,
 ) -> Result<BTreeSet<String>, ApiError> {
     let reported = match reported {
@@ -139,15 +139,15 @@ impl Job for WatchJob {
         Ok(super::is_on(api))
     }
 
-    async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
-        let api = turn.api;
+    async fn run(&mut self, context: &JobContext<'_>) -> Result<(), JobError> {
+        let api = context.api;
         let sources = api.service.read_as_operator(ReadAlertSource { by: SourceBy::Problems }).await?;
         if sources.is_empty() {
             return Ok(());
         }
 
         let findings = api.service.read_findings().await?;
-        let told = Told::from_iter(findings.told_problems());
+        let told = Reported::from_iter(findings.reported_problems());
 
         // After a missed round, another gateway may have done this job, and a problem may have ended and returned.
         let mut before = std::mem::take(&mut self.reported);
@@ -174,23 +174,23 @@ mod tests {
 
     #[test]
     fn a_chore_rings_nobody() {
-        let told = Told::from(["disk full", "no_backup", "unanswered", "upgrade"].map(|id| (id, "cause")));
+        let told = Reported::from(["disk full", "no_backup", "unanswered", "upgrade"].map(|id| (id, "cause")));
         let present = [Kind::Disk, Kind::NoBackup, Kind::Unanswered, Kind::Upgrade];
 
         let plan = plan(&told, &present, &BTreeSet::new(), Open::new());
-        assert_eq!(plan.fire, Told::from([("disk full", "cause")]));
+        assert_eq!(plan.fire, Reported::from([("disk full", "cause")]));
         assert_eq!(plan.reported.len(), told.len());
     }
 
     #[test]
     fn a_problem_rings_once_and_resolves_at_its_end() {
-        let told = Told::from(["down new", "down open", "down resolved", "disk mended"].map(|id| (id, "cause")));
+        let told = Reported::from(["down new", "down open", "down resolved", "disk mended"].map(|id| (id, "cause")));
         let alert = |key: &str, id| (*blake3::hash(key.as_bytes()).as_bytes(), AlertId(Timestamp(id)));
         let open = Open::from([alert("down open", 1), alert("down ended", 2)]);
         let reported = BTreeSet::from(["down resolved", "down ended"].map(str::to_owned));
 
         let plan = plan(&told, &[Kind::Down], &reported, open);
-        assert_eq!(plan.fire, Told::from([("down new", "cause")]));
+        assert_eq!(plan.fire, Reported::from([("down new", "cause")]));
         assert_eq!(plan.resolve, [AlertId(Timestamp(2))]);
         assert_eq!(Vec::from_iter(plan.reported), ["down new", "down open", "down resolved"]);
     }

@@ -6,7 +6,7 @@ use crate::rings::situation::{Asker, Situation, note, note_delivery, read_rings}
 use actix_web::web;
 use futures_util::stream::{self, LocalBoxStream};
 use futures_util::{FutureExt, StreamExt};
-use lockstep_chat::{ChannelName, DeviceNews, PersonalList, Proof, RingDelivery, RingDeviceId, RingWay, UserName};
+use lockstep_chat::{ChannelName, DeviceUpdate, PersonalList, Proof, RingDelivery, RingDeviceId, RingWay, UserName};
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::events::{StreamItem, Subscription, Wanted};
 use lockstep_gateway::limits::key::ClientKey;
@@ -83,7 +83,7 @@ impl Listener {
             let Some(device) = situation.device(topic.device) else { continue };
             let rang_at = topic.rang_at.take();
             if rang_at > device.rang_at {
-                note_later(&self.api, &self.user, device.id, DeviceNews::Rang { receipt: None });
+                note_later(&self.api, &self.user, device.id, DeviceUpdate::Rang { receipt: None });
             }
             if !is_listening {
                 continue;
@@ -96,7 +96,7 @@ impl Listener {
                 self.api.spawn_for(ClientKey::User(self.user.clone()), async move { note_delivery(&api, taken).await });
             }
             if device.heard_at.is_none_or(|at| now.0.abs_diff(at.0) >= HEARD_PAUSE_US) {
-                note_later(&self.api, &self.user, device.id, DeviceNews::Heard);
+                note_later(&self.api, &self.user, device.id, DeviceUpdate::Heard);
             }
         }
     }
@@ -183,7 +183,7 @@ impl Listener {
 }
 
 /// A ring does not wait for this write.
-fn note_later(api: &web::Data<ClientApi>, user: &UserName, device: RingDeviceId, news: DeviceNews) {
+fn note_later(api: &web::Data<ClientApi>, user: &UserName, device: RingDeviceId, news: DeviceUpdate) {
     let shared = api.clone();
     let owner = user.clone();
     api.spawn_for(ClientKey::User(user.clone()), async move { note(&shared, &owner, device, news).await });

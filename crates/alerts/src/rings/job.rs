@@ -9,10 +9,10 @@ use futures_util::stream::{self, FuturesUnordered};
 use lockstep_chat::{JobName, ReadOnCallTeams, ReadOwed, RingWay, UserName};
 use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::lease::Lease;
-use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn};
+use lockstep_gateway::job::{Job, JobContext, JobError, Runner, Schedule};
 use lockstep_gateway::state::ClientApi;
 use lockstep_protocol::ids::Index;
-use lockstep_protocol::walls::{Panicked, Wall};
+use lockstep_protocol::panic_boundaries::{PanicBoundary, Panicked};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::time::Duration;
@@ -34,8 +34,8 @@ impl Job for RingsJob {
         Ok(!api.outgoing.policy.is_rehearsal())
     }
 
-    async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
-        until_lost(turn.lease()?).await;
+    async fn run(&mut self, context: &JobContext<'_>) -> Result<(), JobError> {
+        until_lost(context.lease()?).await;
         Err(JobError::LeaseLost)
     }
 }
@@ -72,7 +72,7 @@ fn until_lost<'a>(lease: &'a Lease<'a>) -> LocalBoxFuture<'a, ()> {
 
 /// Returns the person, or `None` if the lease is lost. After a failure, the next poll begins the task again.
 async fn serve(ways: &Ways<'_>, user: UserName, bell: Rc<Notify>) -> Option<UserName> {
-    let served = Wall::Job.around(Box::pin(person::serve(ways, &user, &bell)).as_mut()).await;
+    let served = PanicBoundary::Job.around(Box::pin(person::serve(ways, &user, &bell)).as_mut()).await;
     match served {
         Ok(Ok(())) => {}
         Ok(Err(JobError::LeaseLost)) => return None,

@@ -4,13 +4,13 @@ use super::pacer::{Move, Pacer};
 use super::situation::{Asker, Situation, note, note_delivery, read_rings};
 use super::token::Target;
 use super::ways::Ways;
-use lockstep_chat::{DeviceNews, RingDelivery, RingDevice, RingWay, Rings};
+use lockstep_chat::{DeviceUpdate, RingDelivery, RingDevice, RingWay, Rings};
 use lockstep_gateway::error::ServiceError;
-use lockstep_gateway::service::setbacks::BUG;
+use lockstep_gateway::service::job_failures::BUG;
 use lockstep_gateway::state::ClientApi;
 use lockstep_outgoing::{Next, OutgoingError, Step};
 use lockstep_protocol::ids::Index;
-use lockstep_protocol::walls::Wall;
+use lockstep_protocol::panic_boundaries::PanicBoundary;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -133,7 +133,7 @@ impl Lane {
                 note_delivery(ways.lease.api, delivery).await;
             }
             if let Some(device) = self.target.device.and_then(|id| situation.device(id)) {
-                for news in news_of(device, &next, sent) {
+                for news in updates_of(device, &next, sent) {
                     note(ways.lease.api, &situation.user, device.id, news).await;
                     latest.is_outdated.set(true);
                 }
@@ -165,7 +165,7 @@ impl Lane {
         }
 
         let mut sending = Box::pin(ways.send(situation, self.target, next));
-        Wall::Job
+        PanicBoundary::Job
             .around(sending.as_mut())
             .await
             .unwrap_or_else(|_| Err(OutgoingError::new("the gateway", Step::Answer, BUG)))
@@ -189,18 +189,18 @@ pub(super) fn retry_pause(failed: &Move, fault: &OutgoingError, tried_for: Durat
 }
 
 /// A failed stop says nothing of a device: an old ntfy server rings, but knows no stops.
-fn news_of(device: &RingDevice, tried: &Move, sent: Result<Option<String>, OutgoingError>) -> Vec<DeviceNews> {
+fn updates_of(device: &RingDevice, tried: &Move, sent: Result<Option<String>, OutgoingError>) -> Vec<DeviceUpdate> {
     match (tried, sent) {
         (Move::Ring(ring), Ok(Some(receipt))) => {
-            vec![DeviceNews::RangAndShown { alert: ring.alert, receipt, seen: ring.id }]
+            vec![DeviceUpdate::RangAndShown { alert: ring.alert, receipt, seen: ring.id }]
         }
-        (Move::Ring(_), Ok(None)) => vec![DeviceNews::Rang { receipt: None }],
+        (Move::Ring(_), Ok(None)) => vec![DeviceUpdate::Rang { receipt: None }],
         (Move::Stop(ring, _), Ok(_)) => {
             let ended = device.receipts.iter().filter(|(alert, _)| *alert == ring.alert);
-            ended.map(|(_, receipt)| DeviceNews::ReceiptEnded(receipt.clone())).collect()
+            ended.map(|(_, receipt)| DeviceUpdate::ReceiptEnded(receipt.clone())).collect()
         }
-        (_, Err(fault)) if fault.next == Next::Forget => vec![DeviceNews::Gone],
-        (Move::Ring(_), Err(fault)) if device.trouble.is_none() => vec![DeviceNews::Failed(fault.to_string())],
+        (_, Err(fault)) if fault.next == Next::Forget => vec![DeviceUpdate::Gone],
+        (Move::Ring(_), Err(fault)) if device.trouble.is_none() => vec![DeviceUpdate::Failed(fault.to_string())],
         (Move::Ring(_) | Move::Stop(..), Err(_)) => Vec::new(),
     }
 }
@@ -228,11 +228,11 @@ fn report(ways: &Ways<'_>, way: RingWay, tried: &Move, fault: Option<&OutgoingEr
         return;
     }
 
-    let setbacks = &lease.api.service.setbacks;
-    let Some(fault) = fault.filter(|fault| fault.next != Next::Forget) else { return setbacks.clear(service) };
+    let job_failures = &lease.api.service.job_failures;
+    let Some(fault) = fault.filter(|fault| fault.next != Next::Forget) else { return job_failures.clear(service) };
     if is_last {
-        setbacks.fails_finally(service, format!("a ring is lost: {fault}"));
+        job_failures.fails_finally(service, format!("a ring is lost: {fault}"));
     } else {
-        setbacks.fails(service, fault.to_string());
+        job_failures.fails(service, fault.to_string());
     }
 }

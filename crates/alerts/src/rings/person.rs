@@ -9,7 +9,7 @@ use super::ways::Ways;
 use futures_util::future::LocalBoxFuture;
 use futures_util::stream::FuturesUnordered;
 use futures_util::{FutureExt, StreamExt};
-use lockstep_chat::{AlertId, DeviceNews, RingDevice, RingWay, SettleRings, Settled, UserName};
+use lockstep_chat::{AlertId, DeviceUpdate, RingDevice, RingWay, SettleRings, Settled, UserName};
 use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::JobError;
 use lockstep_gateway::job::lease::Lost;
@@ -133,7 +133,7 @@ async fn follow_receipts(ways: &Ways<'_>, latest: &Latest) {
         for device in &situation.pager.devices {
             for (alert, receipt) in &device.receipts {
                 if follow_receipt(ways, latest, (device, *alert), receipt).await {
-                    note(ways.lease.api, &situation.user, device.id, DeviceNews::ReceiptEnded(receipt.clone())).await;
+                    note(ways.lease.api, &situation.user, device.id, DeviceUpdate::ReceiptEnded(receipt.clone())).await;
                     latest.is_outdated.set(true);
                 }
             }

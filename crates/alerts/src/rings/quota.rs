@@ -1,6 +1,6 @@
 //! Shares Pushover's monthly quota, so that tests cannot spend the messages that alerts need. No I/O.
 //!
-//! The holder of the lease counts in memory. A takeover begins anew, which costs one further share at most.
+//! The holder of the lease counts in memory. A takeover begins anew, which costs one further quota at most.
 
 use lockstep_chat::{Timestamp, UserName};
 use lockstep_parse::instants::DAY_US;

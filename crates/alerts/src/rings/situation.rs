@@ -3,7 +3,7 @@
 use super::token::Target;
 use crate::proposals::{is_stale, team_now};
 use lockstep_chat::{
-    By, Caller, DeviceNews, EmailAddress, Label, NoteOnCall, OnCallNote, OnCallSetup, Pager, PagerBy, Proof,
+    By, Caller, DeviceUpdate, EmailAddress, Label, NoteOnCall, OnCallNote, OnCallSetup, Pager, PagerBy, Proof,
     ReadAccess, ReadMailTextHidden, ReadOnCallSetup, ReadPagers, ReadRings, ReadTeam, RingDelivery, RingDevice,
     RingDeviceId, Rings, UserName,
 };
@@ -30,7 +30,7 @@ pub(crate) struct Situation {
     pub hides_mail_text: bool,
 }
 
-/// Whose share of the reads a read takes.
+/// Whose quota a read counts towards.
 #[derive(Clone, Copy)]
 pub(crate) enum Asker {
     Job,
@@ -111,7 +111,7 @@ async fn write_note(api: &ClientApi, note: OnCallNote) -> Result<(), ServiceErro
 }
 
 /// A lost note loses no ring, so it is not repeated.
-pub(crate) async fn note(api: &ClientApi, user: &UserName, device: RingDeviceId, news: DeviceNews) {
+pub(crate) async fn note(api: &ClientApi, user: &UserName, device: RingDeviceId, news: DeviceUpdate) {
     let note = OnCallNote::Device { user: user.clone(), device, at: team_now(api), news };
     if let Err(failure) = write_note(api, note).await {
         log::debug!("rings: the state of a device is not stored: {failure:?}");

@@ -147,7 +147,7 @@ fn a_ring_is_retried_for_ten_minutes_and_a_stop_for_one() {
 #[test]
 fn a_token_opens_only_whole_and_with_its_own_key() {
     let token = RingToken::new(&UserName::anonymous(), &ring(1), MAIL);
-    let sealed = token.seal(&setup(1));
+    let sealed = token.encrypt(&setup(1));
 
     assert_eq!(RingToken::open(&setup(1), &sealed), Some(token));
     assert_eq!(RingToken::open(&setup(1), &sealed[4..]), None);
@@ -218,7 +218,7 @@ fn a_token_for_all_covers_the_alerts_that_its_ring_has_counted() {
 
     let covered = |token: &RingToken| Vec::from_iter(token.covered(&rung.rings).map(|ring| ring.alert.0.0));
     assert_eq!([covered(&one), covered(&all)], [vec![5], vec![1, 5, 3]]);
-    assert_eq!(RingToken::open(&setup(1), &all.seal(&setup(1))), Some(all));
+    assert_eq!(RingToken::open(&setup(1), &all.encrypt(&setup(1))), Some(all));
 }
 
 #[test]

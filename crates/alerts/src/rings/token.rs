@@ -43,9 +43,9 @@ impl RingToken {
     }
 
     /// Base64 for URLs. Empty until the first on-call team has brought the key.
-    pub(crate) fn seal(&self, setup: &OnCallSetup) -> String {
+    pub(crate) fn encrypt(&self, setup: &OnCallSetup) -> String {
         let content = (&self.user, self.alert, self.ring, self.target.way, self.target.device);
-        keys(setup).map(|keys| keys.seal(purpose(self.is_for_all), content)).unwrap_or_default()
+        keys(setup).map(|keys| keys.encrypt(purpose(self.is_for_all), content)).unwrap_or_default()
     }
 
     pub(crate) fn open(setup: &OnCallSetup, sealed: &str) -> Option<Self> {

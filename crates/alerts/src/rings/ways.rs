@@ -141,8 +141,8 @@ impl<'a> Ways<'a> {
         let receipt = self.pushover(situation).ring(&secret_text(key), &tag, &api.url, &words).await;
         if let Some((remaining, limit)) = self.allowance.take() {
             match self.quota.borrow_mut().follow(remaining, limit, team_now(api)) {
-                Some(warning) => api.service.setbacks.fails_finally(QUOTA, warning),
-                None => api.service.setbacks.clear(QUOTA),
+                Some(warning) => api.service.job_failures.fails_finally(QUOTA, warning),
+                None => api.service.job_failures.clear(QUOTA),
             }
         }
         receipt

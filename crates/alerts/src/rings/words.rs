@@ -5,7 +5,7 @@ use super::token::{RingToken, Target};
 use crate::proposals::{line, other_labels, shortened};
 use lockstep_chat::{Alert, AlertRing, DeviceAddress, RingWay};
 use lockstep_gateway::languages::Language;
-use lockstep_protocol::walls::{self, Wall};
+use lockstep_protocol::panic_boundaries::{self, PanicBoundary};
 use lockstep_text::harmless;
 
 /// With the count and the news before it, the text fits Pushover's 1,024 characters and ntfy's 4,096 bytes.
@@ -39,11 +39,11 @@ impl Words {
     pub(crate) fn of_ring(language: &Language, situation: &Situation, ring: &AlertRing, target: Target) -> Self {
         let mut words = Self::fixed(language, situation);
         let token = RingToken::new(&situation.user, ring, target);
-        let mut sealed = token.seal(&situation.setup);
+        let mut sealed = token.encrypt(&situation.setup);
         words.one.path = format!("/v1/rings/{sealed}");
 
         if words.count > 1 && !ring.is_test {
-            sealed = RingToken { is_for_all: true, ..token }.seal(&situation.setup);
+            sealed = RingToken { is_for_all: true, ..token }.encrypt(&situation.setup);
             let label = language.text("Acknowledge all {count}", &[("count", &words.count.to_string())]);
             words.all = Some(Button { label, path: format!("/v1/rings/{sealed}") });
         }
@@ -56,7 +56,7 @@ impl Words {
 
         if let Some(alert) = shown_alert(situation, ring, target) {
             // After a panic, the ring goes out with the fixed text.
-            let _ = Wall::Job.catch(|| words.describe(language, alert));
+            let _ = PanicBoundary::Job.catch(|| words.describe(language, alert));
         }
         words
     }
@@ -85,7 +85,7 @@ impl Words {
     }
 
     fn describe(&mut self, language: &Language, alert: &Alert) {
-        walls::plant("ring", &alert.card.title);
+        panic_boundaries::plant("ring", &alert.card.title);
         self.path = format!("/c/{}/{}", alert.channel.as_str(), alert.id);
         let title = line(&alert.card.title);
         if !title.is_empty() {

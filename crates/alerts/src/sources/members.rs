@@ -12,7 +12,7 @@ const LISTED_MAX: usize = 5;
 /// The labels that say where something is wrong, the most exact first.
 const PLACES: [&str; 7] = ["pod", "instance", "host", "hostname", "node", "device", "mountpoint"];
 /// A card that cannot keep all labels keeps these, after the places.
-const TELLING: [&str; 6] = ["reason", "container", "namespace", "cluster", "service", "job"];
+const DISTINCTIVE: [&str; 6] = ["reason", "container", "namespace", "cluster", "service", "job"];
 /// These tell nothing of a place.
 const GENERAL: [&str; 6] = ["alertname", "severity", "grafana_folder", "rulename", "ref_id", "datasource_uid"];
 
@@ -41,7 +41,7 @@ fn labels_of(alert: &Value) -> Vec<(String, String)> {
 
 /// The severity comes first, and then the labels that a woken person needs most.
 pub(super) fn sort_labels(labels: &mut [(String, String)]) {
-    let first = ["severity"].iter().chain(&PLACES).chain(&TELLING);
+    let first = ["severity"].iter().chain(&PLACES).chain(&DISTINCTIVE);
     labels.sort_by_key(|(name, _)| first.clone().position(|known| known == name).unwrap_or(usize::MAX));
 }
 
@@ -51,7 +51,7 @@ pub(super) fn rule_of(alert: &Value) -> &str {
 }
 
 /// Grafana fires with the rule's own words also if its query has failed.
-fn trouble_of(alert: &Value) -> Option<&'static str> {
+fn query_failure_of(alert: &Value) -> Option<&'static str> {
     let reason = alert["annotations"]["grafana_state_reason"].as_str().unwrap_or_default();
     let name = &alert["labels"]["alertname"];
     if name == "DatasourceNoData" || reason.starts_with("NoData") {
@@ -77,9 +77,10 @@ impl<'a> Listing<'a> {
         self.firing.first().copied().unwrap_or(&Value::Null)
     }
 
-    /// The trouble that all firing members share.
-    pub(super) fn trouble(&self) -> Option<&'static str> {
-        trouble_of(self.newest()).filter(|first| self.firing.iter().all(|alert| trouble_of(alert) == Some(first)))
+    /// The query failure that all firing members share.
+    pub(super) fn query_failure(&self) -> Option<&'static str> {
+        query_failure_of(self.newest())
+            .filter(|first| self.firing.iter().all(|alert| query_failure_of(alert) == Some(first)))
     }
 
     pub(super) fn runbook(&self, common: &Value) -> Option<(String, String)> {
@@ -156,8 +157,8 @@ impl<'a> Listing<'a> {
         let notes = &alert["annotations"];
         let own = |name: &str| text(&notes[name]).filter(|words| !shown.contains(words));
         let mut words = Vec::new();
-        if let Some(trouble) = trouble_of(alert) {
-            words.extend(self.trouble().is_none().then(|| trouble.to_owned()));
+        if let Some(query_failure) = query_failure_of(alert) {
+            words.extend(self.query_failure().is_none().then(|| query_failure.to_owned()));
             words.extend(own("Error").map(str::to_owned));
         } else {
             words.extend(own("summary").or(own("description")).or(own("message")).map(str::to_owned));

@@ -108,8 +108,8 @@ fn instance(alert: &Value) -> Option<u64> {
 
 fn title_of(body: &Value, listing: &Listing<'_>) -> String {
     let newest = listing.newest();
-    if let Some(trouble) = listing.trouble() {
-        return format!("{trouble}: {}", rule_of(newest));
+    if let Some(query_failure) = listing.query_failure() {
+        return format!("{query_failure}: {}", rule_of(newest));
     }
 
     let titles = [
@@ -139,7 +139,7 @@ fn card(body: &Value, listing: &Listing<'_>) -> AlertCard {
     ];
 
     let words = text(&common["description"]).or(text(&common["message"]));
-    let words = words.filter(|words| *words != title && listing.trouble().is_none());
+    let words = words.filter(|words| *words != title && listing.query_failure().is_none());
     let mut lines = Vec::from_iter(words.map(str::to_owned));
     lines.extend(listing.lines(&[&title, words.unwrap_or_default()]));
     if body["truncatedAlerts"].as_u64().is_some_and(|count| count > 0) {

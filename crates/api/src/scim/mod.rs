@@ -22,8 +22,8 @@ use lockstep_gateway::error::{ApiError, Code, ServiceError};
 use lockstep_gateway::http::{body, caller};
 use lockstep_gateway::json::instant;
 use lockstep_gateway::limits::memory::Claim;
+use lockstep_gateway::maintenance::directory::Directory;
 use lockstep_gateway::service::ClientService;
-use lockstep_gateway::upkeep::directory::Directory;
 use lockstep_parse::encodings::{UTF_8, decode};
 use lockstep_parse::json_guard;
 use lockstep_protocol::ids::Timestamp;
@@ -256,7 +256,7 @@ impl Scim<'_> {
 
 /// Returns when the directory last brought a change.
 async fn authenticate(service: &ClientService, request: &HttpRequest) -> Result<Option<Timestamp>, Error> {
-    let settings = service.read_vault::<Directory>().await?.scim;
+    let settings = service.read_metadata::<Directory>().await?.scim;
     let settings =
         settings.filter(|scim| caller::bearers(request.headers()).any(|token| secrets::hash(token) == scim.token));
     let refused = || Error::new(StatusCode::UNAUTHORIZED, "send the token of `lockstep set scim` as a bearer token");
@@ -278,7 +278,7 @@ fn parse(bytes: &[u8], claim: &mut Claim) -> Result<Value, Error> {
 async fn note_change(service: &ClientService, last_at: Option<Timestamp>) {
     if last_at.is_none_or(|at| now().0.abs_diff(at.0) >= MINUTE_US) {
         let note = |directory: &mut Directory| directory.scim.iter_mut().for_each(|scim| scim.changed_at = Some(now()));
-        let _ = service.change_vault(note).await; // The change itself has succeeded.
+        let _ = service.change_metadata(note).await; // The change itself has succeeded.
     }
 }
 

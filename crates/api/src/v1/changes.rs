@@ -6,7 +6,7 @@ use super::directory::Names;
 use super::groups::GroupJson;
 use super::inbox::InboxSummary;
 use super::later::{DraftList, Later, ScheduledList};
-use super::paging::Place;
+use super::paging::CursorState;
 use super::sidebar::SidebarJson;
 use actix_web::http::Method;
 use data_encoding::BASE64URL_NOPAD as BASE64;
@@ -56,7 +56,7 @@ struct After(ChannelName);
 
 impl Value for After {
     fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
-        let Some(Place::Joined { after }) = Place::decode(text) else {
+        let Some(CursorState::Joined { after }) = CursorState::decode(text) else {
             return Err(Invalid::new(name, "is no cursor of this list; take `next` of the page before").into());
         };
         Ok(Self(after))
@@ -172,7 +172,7 @@ impl<'a> ChangesJson<'a> {
     fn of_page(page: &'a OwnPage) -> Self {
         Self {
             conversations: page.conversations.iter().map(ChangedConversation::from).collect(),
-            next: page.next.clone().and_then(|after| Place::Joined { after }.encode()),
+            next: page.next.clone().and_then(|after| CursorState::Joined { after }.encode()),
             ..Self::default()
         }
     }

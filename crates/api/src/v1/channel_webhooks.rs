@@ -49,7 +49,7 @@ async fn require_archiver(context: &Context<'_>, channel: ChannelName) -> Result
         .profile
         .as_ref()
         .is_some_and(|own| own.account.is_admin || (own.account.user == channel.created_by && !access.is_guest()));
-    if access.is_closed && !is_in_charge { Err(Refusal::AdminNeeded.into()) } else { Ok(channel.name) }
+    if access.has_accounts && !is_in_charge { Err(Refusal::AdminNeeded.into()) } else { Ok(channel.name) }
 }
 
 impl Endpoint for List {

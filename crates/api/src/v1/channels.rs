@@ -1,6 +1,6 @@
 //! Creates, reads, changes and removes channels.
 
-use super::paging::Place;
+use super::paging::CursorState;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
     ChangeChannel, ChannelAttribute, ChannelChange, ChannelName, CreateChannel, Invalid, Label, MakePrivate, Purpose,
@@ -110,14 +110,14 @@ impl Endpoint for ListChannels {
     type Answer<'a> = ChannelList<'a>;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        let after = self.cursor.decode(|text| match Place::decode(text)? {
-            Place::Channels { after } => Some(after),
+        let after = self.cursor.decode(|text| match CursorState::decode(text)? {
+            CursorState::Channels { after } => Some(after),
             _ => None,
         })?;
         context
             .read_shared(ReadChannels { limit: self.limit.0, after }, |page| {
                 let last = if page.has_more { page.channels.last() } else { None };
-                let next = last.and_then(|last| Place::Channels { after: last.channel.name.clone() }.encode());
+                let next = last.and_then(|last| CursorState::Channels { after: last.channel.name.clone() }.encode());
                 Reply::of(&ChannelList {
                     channels: page.channels.iter().map(ChannelJson::from).collect(),
                     next,

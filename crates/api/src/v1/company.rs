@@ -5,10 +5,10 @@ use lockstep_chat::{Invalid, ReadGroups, Source};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::Instant;
+use lockstep_gateway::maintenance::directory::Directory;
 use lockstep_gateway::provisioning;
 use lockstep_gateway::provisioning::ldap::{self, SyncError};
 use lockstep_gateway::service::ClientService;
-use lockstep_gateway::upkeep::directory::Directory;
 use serde::Serialize;
 use utoipa::ToSchema;
 
@@ -45,7 +45,7 @@ pub struct DirectoryJson {
 
 impl DirectoryJson {
     pub async fn read(service: &ClientService) -> Result<Self, ApiError> {
-        let directory: Directory = service.read_vault().await?;
+        let directory: Directory = service.read_metadata().await?;
         let ldap = directory.ldap.as_ref();
         let all = [
             directory.scim.map(|scim| (Source::Scim, scim.changed_at)),

@@ -1,6 +1,6 @@
 //! Lists the caller's conversations, and begins private ones.
 
-use super::paging::Place;
+use super::paging::CursorState;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
     Channel, ChannelName, Closings, Conversation, Invalid, JoinedFilter, Label, ListedConversation, Opening, PAGE_MAX,
@@ -116,9 +116,9 @@ impl ListOwn {
         context: &Context<'_>,
         user: &UserName,
     ) -> Result<(Vec<ListedConversation>, Option<bool>), ApiError> {
-        let after = self
-            .cursor
-            .decode(|text| if let Place::Joined { after } = Place::decode(text)? { Some(after) } else { None })?;
+        let after = self.cursor.decode(|text| {
+            if let CursorState::Joined { after } = CursorState::decode(text)? { Some(after) } else { None }
+        })?;
         let Some(Limit(limit)) = self.limit.or(after.as_ref().map(|_| Limit(PAGE_MAX))) else {
             return Ok((context.read_own(ReadJoined { user: user.clone() }).await?, None));
         };
@@ -152,7 +152,7 @@ impl Endpoint for ListOwn {
         let user = context.me()?;
         let (all, has_more) = self.read(context, &user).await?;
         let last = if has_more == Some(true) { all.last() } else { None };
-        let next = last.and_then(|last| Place::Joined { after: last.conversation.channel.name.clone() }.encode());
+        let next = last.and_then(|last| CursorState::Joined { after: last.conversation.channel.name.clone() }.encode());
         let has_direct = all.iter().any(|listed| listed.conversation.channel.name.is_direct());
         let closings = if has_direct { context.read(ReadClosings).await? } else { Closings::default() };
         let is_closed = |one: &Conversation| closings.hides(&one.channel.name, one.newest);

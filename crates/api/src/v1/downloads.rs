@@ -1,4 +1,4 @@
-//! Downloads, which the gateway reads piece by piece.
+//! Downloads, which the gateway reads chunk by chunk.
 
 use actix_web::body::SizedStream;
 use actix_web::http::header::{
@@ -10,7 +10,7 @@ use actix_web::{HttpRequest, HttpResponse, HttpResponseBuilder};
 use bytes::Bytes;
 use futures_util::Stream;
 use futures_util::stream::try_unfold;
-use lockstep_chat::{FileId, FileInfo, Invalid, PART_BYTES_MAX, PIECE_BYTES, ReadFile, Refusal};
+use lockstep_chat::{FILE_CHUNK_BYTES, FileId, FileInfo, Invalid, PART_BYTES_MAX, ReadFile, Refusal};
 use lockstep_gateway::endpoint::document::Schemas;
 use lockstep_gateway::endpoint::reply::{Answer, RawAnswer};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Http, Reply, Rights, Spec, parameters};
@@ -193,7 +193,7 @@ async fn parts(file: StoredFile, range: Range<u32>) -> Result<impl Stream<Item =
         let first = Some(offset.max(start)).filter(|first| *first < next).ok_or(io::ErrorKind::UnexpectedEof)?;
         let wanted = (first - offset) as usize..(next - offset) as usize;
         // A slice would keep the whole part in memory, and the budget would count only the slice.
-        let sent = if wanted.len() == PIECE_BYTES as usize { part } else { Bytes::copy_from_slice(&part[wanted]) };
+        let sent = if wanted.len() == FILE_CHUNK_BYTES as usize { part } else { Bytes::copy_from_slice(&part[wanted]) };
         Ok(Some((sent, (file, next, None))))
     }))
 }

@@ -18,7 +18,7 @@ use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Http, Reply, Right
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::events::{EventJson, NAMED_MAX, StreamItem, Subscription, Wanted};
 use lockstep_gateway::http::caller;
-use lockstep_gateway::limits::cpu::CpuShare;
+use lockstep_gateway::limits::cpu::CpuQuota;
 use lockstep_gateway::limits::memory::Budget;
 use lockstep_gateway::signals::ClientId;
 use lockstep_net::acceptor;
@@ -140,7 +140,7 @@ impl Endpoint for Follow {
     }
 }
 
-fn body(subscription: Subscription, share: CpuShare) -> impl Stream<Item = Result<Bytes, !>> {
+fn body(subscription: Subscription, share: CpuQuota) -> impl Stream<Item = Result<Bytes, !>> {
     // The first item gives the client its position, and shows proxies that the answer has begun.
     let hello = vec![StreamItem::Position(subscription.position())];
     unfold((Some(subscription), hello, share), |(subscription, mut items, share)| async move {

@@ -2,14 +2,14 @@
 
 use actix_web::http::Method;
 use lockstep_actors::gateway::ClusterReport;
-use lockstep_chat::{Job, JobName, ReadJobs, Trouble};
+use lockstep_chat::{Job, JobName, LastError, ReadJobs};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ServiceError, WEBHOOK_ACCOUNT_TAKEN};
 use lockstep_gateway::job::{JobSpec, Runner, Status};
 use lockstep_gateway::json::Instant;
+use lockstep_gateway::maintenance::Stored;
+use lockstep_gateway::maintenance::machines::live_processes;
 use lockstep_gateway::service::ClientService;
-use lockstep_gateway::upkeep::Stored;
-use lockstep_gateway::upkeep::machines::live_processes;
 use serde::Serialize;
 use utoipa::ToSchema;
 
@@ -87,7 +87,7 @@ impl<'a> JobList<'a> {
     pub fn new(specs: &[JobSpec], stored: &'a Stored, warnings: Vec<&'a str>, report: &ClusterReport) -> Self {
         let Stored { jobs, chores, .. } = stored;
         let live = live_processes(report);
-        let trouble = |Trouble { at, host, cause }: &'a Trouble| TroubleJson { at: Instant(*at), host, cause };
+        let trouble = |LastError { at, host, cause }: &'a LastError| TroubleJson { at: Instant(*at), host, cause };
         let job = |(name, Job { lease, progress }): (&JobName, &'a Job)| JobJson {
             name: name.as_str(),
             gateway: lease.as_ref().map(|lease| lease.holder.as_str()),

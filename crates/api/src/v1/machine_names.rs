@@ -1,15 +1,15 @@
 //! Copies a browser's session to the names of single machines, so that its page can go on there when its gateway fails.
 //!
 //! A cookie belongs to one name, and scripts cannot read it. So the page gets a ticket for each machine, and that machine
-//! exchanges it for its own cookie. A ticket is the sealed token of the session, and works once, for a minute, at one name.
+//! exchanges it for its own cookie. A ticket is the encrypted token of the session, and works once, for a minute, at one name.
 //! All these cookies have the same token, so they end with the session.
 
 use actix_web::http::Method;
 use actix_web::http::header::HeaderMap;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{Invalid, TokenKind};
-use lockstep_gateway::auth::seals::Sealed;
 use lockstep_gateway::auth::secrets;
+use lockstep_gateway::auth::token_cipher::EncryptedToken;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Http, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::http::caller::cookie_secret;
@@ -32,7 +32,7 @@ struct Ticket {
     ends_at: Timestamp,
 }
 
-impl Sealed for Ticket {
+impl EncryptedToken for Ticket {
     const PURPOSE: &str = "ticket for a machine";
 }
 
@@ -86,7 +86,7 @@ async fn tickets(api: &ClientApi, token: &str) -> Result<Vec<MachineTicket>, Api
     let urls = BTreeSet::from_iter(of_team.filter_map(|gateway| gateway.machine_url.clone()));
     let issue = |url: String| {
         let ticket = Ticket { token: token.to_owned(), url: url.clone(), ends_at: Timestamp(now().0 + LIFE_US) };
-        Ok(MachineTicket { url, ticket: api.seals.seal(&ticket)? })
+        Ok(MachineTicket { url, ticket: api.token_cipher.encrypt(&ticket)? })
     };
     urls.into_iter().map(issue).collect()
 }
@@ -129,7 +129,7 @@ impl Endpoint for UseTicket {
 /// Only the gateway of the ticket's name takes it, so its own record of used tickets is enough. A listed website must
 /// not sign the browser in as somebody else.
 fn redeem(api: &ClientApi, headers: &HeaderMap, sealed: &str) -> Option<Ticket> {
-    let ticket: Ticket = api.seals.open(sealed)?;
+    let ticket: Ticket = api.token_cipher.open(sealed)?;
     let is_here = api.machine_url.as_ref() == Some(&ticket.url) && asked_name(headers) == public_name(&ticket.url);
     let is_valid = is_here
         && !api.origins.is_listed_website(headers)

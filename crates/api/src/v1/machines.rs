@@ -7,13 +7,13 @@ use lockstep_chat::ReadAccess;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::Instant;
+use lockstep_gateway::maintenance::backups::Backups;
+use lockstep_gateway::maintenance::file_limits::FileLimits;
+use lockstep_gateway::maintenance::machines::{self, Machine};
+use lockstep_gateway::maintenance::problems::{self, Problem};
+use lockstep_gateway::maintenance::settings::{BackupPlan, TeamSettings};
+use lockstep_gateway::maintenance::{Findings, Stored};
 use lockstep_gateway::service::files::bucket::Phase;
-use lockstep_gateway::upkeep::backups::Backups;
-use lockstep_gateway::upkeep::file_limits::FileLimits;
-use lockstep_gateway::upkeep::machines::{self, Machine};
-use lockstep_gateway::upkeep::problems::{self, Problem};
-use lockstep_gateway::upkeep::settings::{BackupPlan, TeamSettings};
-use lockstep_gateway::upkeep::{Findings, Stored};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_repository::Made;
 use serde::Serialize;
@@ -67,11 +67,11 @@ impl MachineJson {
             people: machine.gateways.iter().filter_map(people).reduce(u32::saturating_add),
             lag: worst(&|own| Some(report.primary()?.status.applied.0.saturating_sub(applied(own).0))),
             lacking_files: worst(&|own| {
-                own.upkeep.as_ref()?.backlog.as_ref().map(|all| all.lacking_files + all.lost_files)
+                own.maintenance.as_ref()?.backlog.as_ref().map(|all| all.lacking_files + all.lost_files)
             }),
             flush_us: machine.flush_us(),
             flush_history_us: findings.flushes.of(&machine.host, now()),
-            running_s: worst(&|own| Some(own.upkeep.as_ref()?.process.as_ref()?.running_s)),
+            running_s: worst(&|own| Some(own.maintenance.as_ref()?.process.as_ref()?.running_s)),
             free_bytes: worst(&|own| Some(own.disk?.free_bytes)),
             disk_bytes: worst(&|own| own.disk?.size_bytes),
             files_bytes: worst(&|own| Some(own.disk?.kinds?.files_bytes)),
@@ -219,13 +219,13 @@ impl Endpoint for RequestBackup {
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         context.require_admin().await?;
         let service = &context.api.service;
-        let settings: TeamSettings = service.read_vault().await?;
+        let settings: TeamSettings = service.read_metadata().await?;
         let request = |backups: &mut Backups| {
             if settings.backups.is_some() && backups.claim.is_none() {
                 backups.request();
             }
         };
-        service.change_vault(request).await?;
+        service.change_metadata(request).await?;
         Reply::of(&SettingsJson::new(&Stored::read(service).await?))
     }
 }

@@ -7,7 +7,8 @@
 use super::inbox::OwnList;
 use data_encoding::HEXLOWER_PERMISSIVE as HEX;
 use lockstep_chat::{
-    ChannelName, DraftPlace, During, FindMessages, Invalid, MessagePage, Page, PageQuery, Period, TypedRead, UserName,
+    ChannelName, DraftLocation, During, FindMessages, Invalid, MessagePage, Page, PageQuery, Period, TypedRead,
+    UserName,
 };
 use lockstep_gateway::endpoint::parameters::Value;
 use lockstep_gateway::endpoint::reply::ANSWER_BYTES;
@@ -81,7 +82,7 @@ impl Value for Bound {
 
 /// The content of a cursor. Clients keep cursors across upgrades, so add variants at the end.
 #[derive(Serialize, Deserialize)]
-pub enum Place {
+pub enum CursorState {
     Messages {
         list: List,
         ascending: bool,
@@ -111,7 +112,7 @@ pub enum Place {
         after: Timestamp,
     },
     Drafts {
-        after: DraftPlace,
+        after: DraftLocation,
     },
     Relevant(Ranking),
 }
@@ -136,7 +137,7 @@ pub enum List {
     Replies { id: Timestamp },
 }
 
-impl Place {
+impl CursorState {
     pub fn encode(&self) -> Option<String> {
         postcard::to_vec(self).ok().map(|bytes| HEX.encode(&bytes))
     }
@@ -199,11 +200,11 @@ impl Paging {
     fn bounds(&self, list: &List) -> Result<(Page, Period), ApiError> {
         let Limit(limit) = self.limit;
         let ascending = self.order.map(|order| order == Order::Ascending);
-        let at_cursor = self.cursor.decode(|text| match Place::decode(text)? {
-            Place::Messages { list: of, ascending, before, after } if of == *list => {
+        let at_cursor = self.cursor.decode(|text| match CursorState::decode(text)? {
+            CursorState::Messages { list: of, ascending, before, after } if of == *list => {
                 Some((Page { limit, before, after, ascending }, Period::default()))
             }
-            Place::Dated { list: of, ascending, before, after, period } if of == *list => {
+            CursorState::Dated { list: of, ascending, before, after, period } if of == *list => {
                 Some((Page { limit, before, after, ascending }, period))
             }
             _ => None,
@@ -239,8 +240,8 @@ where
         let Page { before, after, ascending, .. } = page.beyond(last);
         let list = list.clone();
         match period == Period::default() {
-            true => Place::Messages { list, ascending, before, after }.encode(),
-            false => Place::Dated { list, ascending, before, after, period }.encode(),
+            true => CursorState::Messages { list, ascending, before, after }.encode(),
+            false => CursorState::Dated { list, ascending, before, after, period }.encode(),
         }
     });
     let bytes = ANSWER_BYTES + found.messages.bytes() + found.messages.len() * messages::MESSAGE_BYTES;

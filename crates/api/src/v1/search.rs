@@ -3,7 +3,7 @@
 mod forms;
 mod relevance;
 
-use super::paging::{PageJson, Paging, Place, Ranking};
+use super::paging::{CursorState, PageJson, Paging, Ranking};
 use actix_web::http::Method;
 use jiff::tz::TimeZone;
 use lockstep_chat::{FindMessages, Hits, Invalid, MessageList, MessagePage, Period, Term};
@@ -140,16 +140,16 @@ impl Search {
     }
 
     fn resumed(&self, first: FindMessages) -> Result<FindMessages, ApiError> {
-        let resumed = self.paging.cursor().decode(|text| match Place::decode(text)? {
-            Place::Hits(read) if read.terms == first.terms => Some(FindMessages { limit: first.limit, ..read }),
+        let resumed = self.paging.cursor().decode(|text| match CursorState::decode(text)? {
+            CursorState::Hits(read) if read.terms == first.terms => Some(FindMessages { limit: first.limit, ..read }),
             _ => None,
         })?;
         Ok(resumed.unwrap_or(first))
     }
 
     fn ranking(&self, first: FindMessages) -> Result<Ranking, ApiError> {
-        let resumed = self.paging.cursor().decode(|text| match Place::decode(text)? {
-            Place::Relevant(mut ranking) if ranking.read.terms == first.terms => {
+        let resumed = self.paging.cursor().decode(|text| match CursorState::decode(text)? {
+            CursorState::Relevant(mut ranking) if ranking.read.terms == first.terms => {
                 ranking.read.limit = first.limit;
                 Some(ranking)
             }
@@ -171,7 +171,7 @@ fn no_hits() -> Answered<Search> {
 async fn by_time(context: &Context<'_>, read: FindMessages) -> Answered<Search> {
     let Hits { page, next } = context.read(read.clone()).await?;
     let forms = forms::of(&page, &read.terms);
-    let next = next.and_then(|resume| Place::Hits(FindMessages { resume: resume.into(), ..read }).encode());
+    let next = next.and_then(|resume| CursorState::Hits(FindMessages { resume: resume.into(), ..read }).encode());
     Reply::of(&PageJson::of(&page, next).with_forms(forms))
 }
 

@@ -99,7 +99,7 @@ pub(super) struct Session<'a> {
 
 impl<'a> Session<'a> {
     fn of(context: &Context<'_>, caller: &'a Caller<'_>, access: Option<&'a Access>) -> Self {
-        let is_closed = access.map_or_else(|| context.api.service.is_closed(), |access| access.is_closed);
+        let has_accounts = access.map_or_else(|| context.api.service.has_accounts(), |access| access.has_accounts);
         let profile = access.and_then(|access| access.profile.as_ref());
         let account = profile.map(|profile| &profile.account);
         // Without a primary the account is unknown, so a caller with a proof is assumed to have one.
@@ -110,17 +110,17 @@ impl<'a> Session<'a> {
             attributes.missed_mail.get_or_insert(false);
         }
         Self {
-            user: if is_closed { caller.proven() } else { caller.user.as_deref() },
+            user: if has_accounts { caller.proven() } else { caller.user.as_deref() },
             account: has_account,
             display_name: account.and_then(|account| account.display_name.as_ref()).map(Label::as_str),
             admin: account.is_some_and(|account| account.is_admin),
-            edits: is_closed || has_account || context.api.rules.edits,
-            cluster: if is_closed { "closed" } else { "open" },
-            exposed: !is_closed && context.api.watched.is_exposed.load(Ordering::Relaxed),
+            edits: has_accounts || has_account || context.api.rules.edits,
+            cluster: if has_accounts { "closed" } else { "open" },
+            exposed: !has_accounts && context.api.watched.is_exposed.load(Ordering::Relaxed),
             team: None,
             sign_in: None,
-            passkey_host: if is_closed { sign_in::passkeys::host(&context.api.url) } else { None },
-            changes: is_closed && profile.is_some(),
+            passkey_host: if has_accounts { sign_in::passkeys::host(&context.api.url) } else { None },
+            changes: has_accounts && profile.is_some(),
             on_call: false,
             machine_names: context.api.machine_url.is_some(),
             mail: context.api.outgoing.has_mail(),
@@ -209,7 +209,7 @@ impl Endpoint for SignIn {
     async fn handle(self, context: &Context<'_>, Http { request, body }: Self::Body) -> Answered<Self> {
         let Some(password) = body.password else {
             let user = names::handle(&body.handle)?;
-            if access(context, &Caller::default()).await?.is_some_and(|access| access.is_closed) {
+            if access(context, &Caller::default()).await?.is_some_and(|access| access.has_accounts) {
                 return Err(Invalid::new("password", "is missing, and this cluster asks for it").into());
             }
             revoke_session(context, &request).await?;

@@ -51,7 +51,7 @@ const ITEMS_KEPT: usize = 4;
 type Api = web::Data<ClientApi>;
 
 /// The source of the messages that are no answers.
-enum News {
+enum Update {
     Events(Box<Subscription>),
     /// A socket without events hears only of its end.
     End {
@@ -63,7 +63,7 @@ enum News {
 struct Socket {
     client: Rc<Client>,
     writer: Writer,
-    news: News,
+    update: Update,
     takes: Takes,
     in_flight: FuturesUnordered<LocalBoxFuture<'static, Ready>>,
     /// The answers that became ready while the client did not read.
@@ -103,23 +103,23 @@ impl Endpoint for Open {
         context.api.origins.refuse_cross_site(request.headers())?;
         let caller = context.named()?.clone().into_owned();
         let budget = caller::budget(context.api, &request);
-        let news = match self.events {
-            Some(false) => News::without_events(&context.site.api, &caller).await?,
-            Some(true) | None => News::Events(self.filter.follow(context, None, &budget).await?.into()),
+        let update = match self.events {
+            Some(false) => Update::without_events(&context.site.api, &caller).await?,
+            Some(true) | None => Update::Events(self.filter.follow(context, None, &budget).await?.into()),
         };
-        let takes = news.takes(context).await?;
+        let takes = update.takes(context).await?;
 
         let (response, writer, reader) = websocket::accept(&request, body, context.api.limits.body_bytes_max, &budget)?;
         let key = caller::client_key(context.api, &request);
         let client = Client::new(context, caller, key.clone(), budget);
-        let socket = Socket::new(client, writer, news, takes);
+        let socket = Socket::new(client, writer, update, takes);
         socket.greet().await;
         context.api.spawn_for(key, socket.serve(reader));
         Ok(Reply::raw(response))
     }
 }
 
-impl News {
+impl Update {
     /// Takes a slot, and checks the caller.
     async fn without_events(api: &Api, caller: &Caller<'static>) -> Result<Self, ApiError> {
         let _slot = api.events.socket_slot(caller)?;
@@ -167,11 +167,11 @@ async fn last_item(api: Api, caller: Caller<'static>) -> StreamItem {
 }
 
 impl Socket {
-    fn new(client: Client, writer: Writer, news: News, takes: Takes) -> Self {
+    fn new(client: Client, writer: Writer, update: Update, takes: Takes) -> Self {
         Self {
             client: Rc::new(client),
             writer,
-            news,
+            update,
             takes,
             in_flight: FuturesUnordered::new(),
             ready: VecDeque::new(),
@@ -181,7 +181,7 @@ impl Socket {
 
     /// Comes before the handshake's answer, so that one write carries both.
     async fn greet(&self) {
-        let position = self.news.position();
+        let position = self.update.position();
         let user = &self.client.caller.user;
         let mut hello =
             json!({ "type": "hello", "position": position, "user": user, "page": self.client.site.page.version });
@@ -224,7 +224,7 @@ impl Socket {
                     Err(code) => return Ok(Some(code)),
                 },
                 Some(ready) = self.in_flight.next(), if is_busy => self.ready.push_back(ready),
-                () = self.news.next(&mut items) => {
+                () = self.update.next(&mut items) => {
                     for item in items.drain(..) {
                         self.send(item.message()).await?;
                         match item {
@@ -264,7 +264,7 @@ impl Socket {
         let noted = pin!(self.client.site.api.service.note_use(self.client.caller.proof));
         let _ = meanwhile(in_steps(noted), &mut self.in_flight, &mut self.ready).await; // The stream ends with its session.
 
-        let events = if let News::Events(events) = &mut self.news { Some(&mut **events) } else { None };
+        let events = if let Update::Events(events) = &mut self.update { Some(&mut **events) } else { None };
         setting.apply(self.takes, events)
     }
 

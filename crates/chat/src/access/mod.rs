@@ -1,12 +1,12 @@
 //! Permissions. The primary checks them first, for each read and each write.
 //! The conversations and people that a caller then sees are in `request/reach.rs`.
 //!
-//! A cluster is open until its operator closes it. An open cluster accepts every name without a proof. But changes to
+//! A cluster is open until its operator closes it. A cluster without accounts accepts every name without a proof. But changes to
 //! tokens, passwords and accounts always need a proof, because they stay valid after the cluster is closed.
 //!
 //! The account `webhook` is in private channels, so no person may enter it. It gets no session, and its sessions and
 //! password links from earlier releases do not count. This check is not part of `apply`, so it needs no cluster version.
-//! No token at all works for the program's own bot, so nobody can forge or delete its bulletins under that name.
+//! No token at all works for the program's own bot, so nobody can forge or delete its notifications under that name.
 
 pub(crate) mod ends;
 pub mod ops;
@@ -33,13 +33,13 @@ use std::collections::btree_map::{BTreeMap, Entry};
 pub struct Authorizer<'s> {
     pub(crate) store: &'s Overlay<'s>,
     hints: Option<&'s Hints>,
-    is_closed: Option<bool>,
+    has_accounts: Option<bool>,
     tokens: BTreeMap<TokenHash, Option<Token>>,
 }
 
 impl<'s> Authorizer<'s> {
     pub fn of(store: &'s Overlay<'s>) -> Self {
-        Self { store, hints: None, is_closed: None, tokens: BTreeMap::new() }
+        Self { store, hints: None, has_accounts: None, tokens: BTreeMap::new() }
     }
 
     /// The hints know most authors as no guests, which saves a post one lookup.
@@ -47,9 +47,9 @@ impl<'s> Authorizer<'s> {
         Self { hints: Some(hints), ..Self::of(store) }
     }
 
-    fn is_closed(&mut self) -> Result<bool> {
-        let is_closed = self.is_closed.map_or_else(|| accounts::is_closed(self.store), Ok)?;
-        Ok(*self.is_closed.insert(is_closed))
+    fn has_accounts(&mut self) -> Result<bool> {
+        let has_accounts = self.has_accounts.map_or_else(|| accounts::has_accounts(self.store), Ok)?;
+        Ok(*self.has_accounts.insert(has_accounts))
     }
 
     fn token(&mut self, hash: TokenHash) -> Result<Option<Token>> {
@@ -93,7 +93,7 @@ impl<'s> Authorizer<'s> {
         };
         let Some(kind) = kind else {
             let is_enough = matches!(right, Right::Read | Right::Write | Right::Post(_) | Right::ContinueUpload)
-                && !self.is_closed()?;
+                && !self.has_accounts()?;
             return require(is_enough, Refusal::Unauthenticated);
         };
         if !self.hints.is_some_and(|hints| hints.reaches_team(user)) {

@@ -23,7 +23,7 @@ use std::ops::ControlFlow;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Access {
     /// Whether callers must authenticate.
-    pub is_closed: bool,
+    pub has_accounts: bool,
     /// The caller's own account, with all its attributes.
     pub profile: Option<Profile>,
 }
@@ -53,7 +53,7 @@ impl Read for ReadAccess {
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Access, Failure> {
         let profile = if let Reader::User(Some(user)) = reader { Profile::find(store, user)? } else { None };
-        Ok(Access { is_closed: accounts::is_closed(store)?, profile })
+        Ok(Access { has_accounts: accounts::has_accounts(store)?, profile })
     }
 }
 
@@ -72,7 +72,7 @@ impl Read for ReadLacksAccounts {
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<bool, Failure> {
-        Ok(!accounts::is_closed(store)?)
+        Ok(!accounts::has_accounts(store)?)
     }
 }
 

@@ -114,12 +114,12 @@ impl Record {
 }
 
 /// Whether callers must authenticate.
-pub(crate) fn is_closed(store: &Overlay<'_>) -> Result<bool> {
+pub(crate) fn has_accounts(store: &Overlay<'_>) -> Result<bool> {
     store.has(keys::CLOSED)
 }
 
-pub(crate) fn require_closed(store: &Overlay<'_>) -> Result<(), Failure> {
-    require(is_closed(store)?, Refusal::ClusterOpen)
+pub(crate) fn require_accounts(store: &Overlay<'_>) -> Result<(), Failure> {
+    require(has_accounts(store)?, Refusal::ClusterOpen)
 }
 
 pub(crate) fn find(store: &Overlay<'_>, user: &UserName) -> Result<Option<Record>> {
@@ -158,9 +158,9 @@ pub(crate) fn put(store: &mut Overlay<'_>, user: &UserName, record: &Record) {
     store.put(keys::account(user), encode(record));
 }
 
-/// Whether a user may manage the channels of others. In an open cluster, every user may.
+/// Whether a user may manage the channels of others. In a cluster without accounts, every user may.
 pub(crate) fn may_manage(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
-    Ok(!is_closed(store)? || is_admin(store, user)?)
+    Ok(!has_accounts(store)? || is_admin(store, user)?)
 }
 
 pub(crate) fn is_admin(store: &Overlay<'_>, user: &UserName) -> Result<bool> {

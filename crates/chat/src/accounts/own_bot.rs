@@ -11,7 +11,7 @@ use crate::table::overlay::Overlay;
 use crate::types::names::{ChannelName, Label, UserName};
 use serde::{Deserialize, Serialize};
 
-/// Creates the account, or undoes what an admin did to it. So no admin can keep a bulletin from the others.
+/// Creates the account, or undoes what an admin did to it. So no admin can keep a notification from the others.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct PrepareOwnBot;
 

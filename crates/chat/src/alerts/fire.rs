@@ -104,7 +104,7 @@ impl DueTimer {
         Ok(())
     }
 
-    fn tell_left<'e>(&'e self, context: &mut Context<'_, '_, 'e>, id: TeamId) -> Result<()> {
+    fn report_left<'e>(&'e self, context: &mut Context<'_, '_, 'e>, id: TeamId) -> Result<()> {
         let Some(mut team) = on_call::team(context.store, id)? else { return Ok(()) };
         if team.revision != self.duty.revision {
             // The text may lack a person who has left since the validation.
@@ -165,7 +165,7 @@ impl Operation for FireAlertTimer {
             AlertTask::Step { alert, .. } => due.step(context, *alert)?,
             AlertTask::Heartbeat { source, .. } => due.miss_heartbeat(context, *source)?,
             AlertTask::Rearm { source } => due.rearm(context.store, *source)?,
-            AlertTask::TellLeft { team } => due.tell_left(context, *team)?,
+            AlertTask::TellLeft { team } => due.report_left(context, *team)?,
             AlertTask::EndTest { user, test } => rings::stop(context, user, *test, 0)?,
             AlertTask::MonthlyTest => trial::monthly(context, due.duty.now)?,
             AlertTask::Wake { alert, .. } => due.change(context, *alert, silences::wake)?,

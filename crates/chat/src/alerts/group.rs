@@ -3,7 +3,7 @@
 //! Not here: what counts as news or as an end (`members.rs`), and which firings wait (`held.rs`).
 
 use super::held::Group;
-use super::members::{Members, News};
+use super::members::{Members, NewFirings};
 use super::records::{Duty, Roster};
 use super::silences::{self, NAMED_MAX};
 use super::{index, report, save, steps, timeline};
@@ -74,7 +74,7 @@ impl<'s> Incident<'s> {
             if !live.is_empty() || roster.firing.is_empty() || roster.is_partial() {
                 let held = (roster.firing.len() - live.len()) as u32;
                 let roster = Roster { firing: live, count: roster.count.saturating_sub(held), ..roster.clone() };
-                self.tell_recovered(context, ended)?;
+                self.notify_recovered(context, ended)?;
                 return self.fire(context, &roster, firing).map(Some);
             }
         }
@@ -82,9 +82,9 @@ impl<'s> Incident<'s> {
         if self.members.has_firing() || roster.is_cut {
             // The sender reports a truncated group as resolved even if an omitted member has just begun to fire.
             let count = if roster.is_cut { self.members.follow_count(roster, self.ended) } else { 0 };
-            let news = News { count, has_unseen: count > 0, ..News::default() };
-            if !ended.is_empty() || news != News::default() {
-                self.tell_recovered(context, ended)?;
+            let news = NewFirings { count, has_unseen: count > 0, ..NewFirings::default() };
+            if !ended.is_empty() || news != NewFirings::default() {
+                self.notify_recovered(context, ended)?;
                 self.save(context, (count > 0).then_some(roster), news)?;
             }
         } else if let Some(alert) = self.alert {
@@ -140,7 +140,7 @@ impl<'s> Incident<'s> {
         Ok(ended.into_iter().map(|member| member.name).collect())
     }
 
-    fn tell_recovered(&self, context: &mut Context<'_, '_, '_>, mut members: Vec<String>) -> Result<()> {
+    fn notify_recovered(&self, context: &mut Context<'_, '_, '_>, mut members: Vec<String>) -> Result<()> {
         let Some(alert) = &self.alert else { return Ok(()) };
         if members.is_empty() {
             return Ok(());
@@ -151,7 +151,7 @@ impl<'s> Incident<'s> {
         timeline::add(context, alert, Happening::Recovered { members, count })
     }
 
-    fn news_of(&mut self, roster: &Roster) -> News {
+    fn news_of(&mut self, roster: &Roster) -> NewFirings {
         let rings_only_high = self.source.rings_only_high;
         self.members.fire(roster, self.ended, &|severity| !(rings_only_high && severity.is_some_and(Severity::is_low)))
     }
@@ -170,7 +170,7 @@ impl<'s> Incident<'s> {
         alert.card = firing.card;
         alert.count = alert.count.saturating_add(1);
         alert.fired_at = context.wall;
-        if news == News::default() {
+        if news == NewFirings::default() {
             timeline::add(context, alert, Happening::Repeated(1))?;
         } else {
             rewrite(context, alert, firing.text)?;
@@ -181,7 +181,7 @@ impl<'s> Incident<'s> {
         Ok(id)
     }
 
-    fn save(self, context: &mut Context<'_, '_, '_>, fired: Option<&Roster>, mut news: News) -> Result<()> {
+    fn save(self, context: &mut Context<'_, '_, '_>, fired: Option<&Roster>, mut news: NewFirings) -> Result<()> {
         let Some(mut alert) = self.alert else { return Ok(()) };
         if self.stored.as_ref() != Some(&self.members) {
             context.store.put(index::members_key(alert.id), encode(&self.members));
@@ -194,7 +194,7 @@ impl<'s> Incident<'s> {
             news.rise = Some(severity);
         }
 
-        if news != News::default() {
+        if news != NewFirings::default() {
             silences::bring(context, &mut alert, &news, self.duty)?;
         } else if alert.is_unanswered && fired.is_some() && context.has(Feature::RestartedPolicies) {
             steps::restart(context, &mut alert, self.duty, RestartCause::StillFiring)?;

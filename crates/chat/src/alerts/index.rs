@@ -2,7 +2,7 @@
 //!
 //! The lists are sorted by channel and team. So a reader skips a hidden channel with one seek, however long its history is.
 
-use super::records::{OPEN_ALERTS_MAX, OPEN_PAGES_MAX, PAGES_SHARE};
+use super::records::{OPEN_ALERTS_MAX, OPEN_PAGES_MAX, PAGES_QUOTA};
 use super::{find, key, prefix};
 use crate::request::context::Context;
 use crate::table::failure::{Failure, require};
@@ -48,11 +48,11 @@ fn listed_key(list: &str, alert: &Alert) -> Vec<u8> {
 }
 
 /// A hash, so that an erasure need not change it.
-pub(super) fn share_of(user: &UserName) -> u64 {
+pub(super) fn quota_owner(user: &UserName) -> u64 {
     xxhash_rust::xxh3::xxh3_64(user.as_str().as_bytes())
 }
 
-fn share_key(team: TeamId, share: u64) -> Vec<u8> {
+fn quota_key(team: TeamId, share: u64) -> Vec<u8> {
     [&key("share", team)[..], &share.to_be_bytes()].concat()
 }
 
@@ -119,16 +119,16 @@ pub(crate) fn require_capacity(store: &Overlay<'_>, team: TeamId, source: Source
     require(counted(store, &count_key(team, Some(source)))? < OPEN_ALERTS_MAX, OnCallRefusal::TooManyAlerts.into())
 }
 
-/// Without a share (`OldRule::NoPageQuotas`), all people have one limit.
-pub(super) fn require_share(store: &Overlay<'_>, team: TeamId, share: Option<u64>) -> Result<(), Failure> {
+/// Without a quota (`OldRule::NoPageQuotas`), all people have one limit.
+pub(super) fn require_quota(store: &Overlay<'_>, team: TeamId, share: Option<u64>) -> Result<(), Failure> {
     let of_all = counted(store, &count_key(team, None))?;
-    let own = share.map(|share| counted(store, &share_key(team, share))).transpose()?;
-    let has_share = own.is_some_and(|own| own < PAGES_SHARE) && of_all < OPEN_ALERTS_MAX;
+    let own = share.map(|share| counted(store, &quota_key(team, share))).transpose()?;
+    let has_share = own.is_some_and(|own| own < PAGES_QUOTA) && of_all < OPEN_ALERTS_MAX;
     require(of_all < OPEN_PAGES_MAX || has_share, OnCallRefusal::TooManyAlerts.into())
 }
 
 fn count(store: &mut Overlay<'_>, alert: &Alert, change: i32) -> Result<()> {
-    let own = alert.share.map(|share| share_key(alert.team, share));
+    let own = alert.share.map(|share| quota_key(alert.team, share));
     for key in own.into_iter().chain([count_key(alert.team, alert.source())]) {
         let count = store.read::<u32>(&key)?.unwrap_or_default().saturating_add_signed(change);
         store.set(key, (count > 0).then(|| encode(&count)));

@@ -50,7 +50,7 @@ tagged! {
 }
 
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(super) struct News {
+pub(super) struct NewFirings {
     pub(super) names: Vec<String>,
     /// Of all new members, also of unlisted ones.
     pub(super) count: u32,
@@ -107,8 +107,13 @@ impl Members {
     }
 
     /// Takes the firing members of a request that has ended `ended` others. `counts` says whether a severity is news.
-    pub(super) fn fire(&mut self, roster: &Roster, ended: u32, counts: &dyn Fn(Option<Severity>) -> bool) -> News {
-        let mut news = News::default();
+    pub(super) fn fire(
+        &mut self,
+        roster: &Roster,
+        ended: u32,
+        counts: &dyn Fn(Option<Severity>) -> bool,
+    ) -> NewFirings {
+        let mut news = NewFirings::default();
         let latest = self.known.values().map(|known| known.member.starts_at).max().flatten();
         let mut old_severity = None;
         for member in &roster.firing {

@@ -59,7 +59,7 @@ impl NewPage {
     ) -> Result<OnCallTeam, Failure> {
         let mut team = require_team(store, user, self.team)?;
         check_content(&self.text, &self.card)?;
-        index::require_share(store, team.id, share)?;
+        index::require_quota(store, team.id, share)?;
 
         if let Some(person) = person {
             let is_member = on_call::members(store, &team)?.contains(person);
@@ -73,14 +73,14 @@ impl NewPage {
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName, person: Option<&UserName>) -> Validated {
-        let team = self.check(store, (user, Some(index::share_of(user))), person)?;
+        let team = self.check(store, (user, Some(index::quota_owner(user))), person)?;
         self.duty.require_current(store, team.id)?;
         Ok(team.channel)
     }
 
     fn open<'e>(&'e self, context: &mut Context<'_, '_, 'e>, person: Option<&UserName>) -> Result<Done, Failure> {
         context.require_newest()?;
-        let share = if context.replays(OldRule::NoPageQuotas) { None } else { Some(index::share_of(context.user)) };
+        let share = if context.replays(OldRule::NoPageQuotas) { None } else { Some(index::quota_owner(context.user)) };
         let team = self.check(context.store, (context.user, share), person)?;
 
         let alert = Alert { share, ..steps::new_alert(context, team, AlertOrigin::Person, self.card.clone()) };

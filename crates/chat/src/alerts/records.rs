@@ -15,9 +15,9 @@ use serde::{Deserialize, Serialize};
 
 /// For each source.
 pub const OPEN_ALERTS_MAX: usize = 5_000;
-/// The open alerts that people have sent to one on-call team. Beyond it, each person keeps a share.
+/// The open alerts that people have sent to one on-call team. Beyond it, each person keeps a quota.
 pub const OPEN_PAGES_MAX: usize = 200;
-pub const PAGES_SHARE: usize = 5;
+pub const PAGES_QUOTA: usize = 5;
 /// For each list of members or instances in a report.
 pub const INSTANCES_MAX: usize = 200;
 pub const MEMBER_NAME_CHARS_MAX: usize = 80;

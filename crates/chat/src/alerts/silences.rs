@@ -2,7 +2,7 @@
 //!
 //! An answer covers what its person was shown. Later news stays open, and starts the policy again.
 
-use super::members::News;
+use super::members::NewFirings;
 use super::records::Duty;
 use super::{index, save, seconds_after, steps, timeline};
 use crate::inbox::arrivals;
@@ -75,7 +75,12 @@ pub(super) fn acknowledge(context: &mut Context<'_, '_, '_>, mut alert: Alert, a
 }
 
 /// The caller saves the alert.
-pub(super) fn bring(context: &mut Context<'_, '_, '_>, alert: &mut Alert, news: &News, duty: &Duty) -> Result<()> {
+pub(super) fn bring(
+    context: &mut Context<'_, '_, '_>,
+    alert: &mut Alert,
+    news: &NewFirings,
+    duty: &Duty,
+) -> Result<()> {
     alert.news_at = context.at;
     alert.has_open_news = true;
     let members = news.names.iter().take(NAMED_MAX).cloned().collect();

@@ -2,13 +2,13 @@
 
 mod access;
 mod defaults;
+mod maintenance;
 mod news;
 mod policies;
 mod restores;
 mod silences;
 mod sources;
 mod suspensions;
-mod upkeep;
 
 use crate::testing::prelude::*;
 

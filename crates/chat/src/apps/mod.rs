@@ -6,7 +6,7 @@ pub mod late;
 pub mod ops;
 
 use crate::accounts;
-use crate::jobs::{self, JobName, Progress, Trouble};
+use crate::jobs::{self, JobName, LastError, Progress};
 use crate::request::context::Context;
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
@@ -56,11 +56,11 @@ pub struct AppProgress {
     pub finished: BTreeSet<u64>,
     /// Whether events wait because the app cannot be reached.
     pub is_waiting: bool,
-    pub trouble: Option<Trouble>,
+    pub trouble: Option<LastError>,
     /// When the job last found that events had expired before the app got them.
     pub gap_at: Option<Timestamp>,
     /// How many events were given up, and why the last one was. Unlike `trouble`, it outlasts a success.
-    pub given_up: Option<(u64, Trouble)>,
+    pub given_up: Option<(u64, LastError)>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -103,7 +103,7 @@ fn report(context: &mut Context<'_, '_, '_>) -> Result<()> {
     let mut sum = Progress::default();
     for AppRecord { name, .. } in all(context.store)? {
         let one: AppProgress = context.store.read(&progress_key(&name))?.unwrap_or_default();
-        let gap = one.gap_at.filter(|at| context.at.0.saturating_sub(at.0) < GAP_SHOWN_US).map(|at| Trouble {
+        let gap = one.gap_at.filter(|at| context.at.0.saturating_sub(at.0) < GAP_SHOWN_US).map(|at| LastError {
             at,
             host: name.to_string(),
             cause: "the app has missed events that the cluster no longer keeps".to_owned(),

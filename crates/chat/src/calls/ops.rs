@@ -52,15 +52,15 @@ pub enum Steering {
 
 /// One call at one server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct CallPlace {
+pub struct CallLocation {
     pub channel: ChannelName,
     pub id: Timestamp,
     pub number: u32,
 }
 
 impl RunningCall {
-    pub fn place(&self) -> CallPlace {
-        CallPlace { channel: self.channel.clone(), id: self.id, number: self.note.number }
+    pub fn place(&self) -> CallLocation {
+        CallLocation { channel: self.channel.clone(), id: self.id, number: self.note.number }
     }
 }
 
@@ -68,7 +68,7 @@ impl RunningCall {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct SteerCall {
     /// Both fields are boxed to keep `Action` small.
-    pub place: Box<CallPlace>,
+    pub place: Box<CallLocation>,
     pub steering: Box<Steering>,
 }
 

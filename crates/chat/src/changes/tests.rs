@@ -271,7 +271,7 @@ fn a_later_use_of_a_token_makes_no_person_stale_and_a_guest_learns_nothing() {
 fn a_long_list_is_left_to_its_own_read() {
     let mut scene = Scene::new();
     for (name, expected) in [("general", Some(1)), ("quiet", None)] {
-        let place = DraftPlace { channel: channel(name), thread: None }.into();
+        let place = DraftLocation { channel: channel(name), thread: None }.into();
         scene.does("bob", SaveDraft { place, text: Some(text(&"x".repeat(TEXT_CHARS_MAX))), replaces: None });
 
         let read = ReadChanges { has_lists: true, ..ReadChanges::of(user("bob"), None) };

@@ -5,7 +5,7 @@ use crate::testing::prelude::*;
 
 const ALL: Page = Page { limit: 100, before: None, after: None, ascending: true };
 
-/// Ada, an admin, with bob and eve, in a closed cluster. Ada and bob are in a private channel.
+/// Ada, an admin, with bob and eve, in a cluster with accounts. Ada and bob are in a private channel.
 fn with_private_channel() -> (Cluster, ChannelName) {
     let mut cluster = Cluster::open();
     for (number, name) in [(1, "ada"), (2, "bob"), (3, "eve")] {

@@ -66,7 +66,7 @@ pub(crate) fn require_creatable(
         }
     }
 
-    let needs_request = Feature::ExplicitChannels.is_in(version) && accounts::is_closed(store)?;
+    let needs_request = Feature::ExplicitChannels.is_in(version) && accounts::has_accounts(store)?;
     require(!needs_request, Refusal::NotCreated(name.clone()))
 }
 

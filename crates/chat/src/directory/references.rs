@@ -36,7 +36,7 @@ pub struct Referred {
 /// Leaves out all that does not exist, or that the reader may not see.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct References {
-    /// With the public attributes. The bots of a closed cluster also get confirmed addresses.
+    /// With the public attributes. The bots of a cluster with accounts also get confirmed addresses.
     pub users: BTreeMap<UserName, Profile>,
     /// The key for each name of a public channel.
     pub channels: BTreeMap<ChannelName, ChannelName>,
@@ -52,7 +52,7 @@ pub struct ReadReferences(pub Box<Referred>);
 impl Referred {
     fn add_users(&self, store: &Overlay<'_>, reader: Reader<'_>, found: &mut References) -> Result<(), Failure> {
         let sees_addresses = matches!(reader, Reader::User(Some(user))
-            if attributes::of(store, user)?.kind == Some(AccountKind::Bot) && accounts::is_closed(store)?);
+            if attributes::of(store, user)?.kind == Some(AccountKind::Bot) && accounts::has_accounts(store)?);
         let address = if sees_addresses { self.address.as_ref() } else { None };
         let owner = address.map_or(Ok(None), |address| mail::addresses::owner(store, address))?;
         let known = reader.known_people(store)?;

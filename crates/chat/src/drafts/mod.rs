@@ -24,25 +24,25 @@ use serde::{Deserialize, Serialize};
 const DRAFTS_MAX: u32 = 200;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct DraftPlace {
+pub struct DraftLocation {
     pub channel: ChannelName,
     pub thread: Option<Timestamp>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Draft {
-    pub place: DraftPlace,
+    pub place: DraftLocation,
     pub text: Text,
     /// The timestamp of its last write.
     pub revision: Timestamp,
     pub saved_at: Timestamp,
 }
 
-fn key(user: &UserName, DraftPlace { channel, thread }: &DraftPlace) -> Vec<u8> {
+fn key(user: &UserName, DraftLocation { channel, thread }: &DraftLocation) -> Vec<u8> {
     compose(Family::Draft, &[user.as_str(), channel.as_str()], Some(thread.unwrap_or_default().0))
 }
 
-fn all_of(user: &UserName, after: Option<&DraftPlace>) -> KeyRange {
+fn all_of(user: &UserName, after: Option<&DraftLocation>) -> KeyRange {
     under(&compose(Family::Draft, &[user.as_str()], None), after.map(|place| key(user, place)))
 }
 
@@ -62,7 +62,7 @@ pub(crate) fn remove_all(store: &mut Overlay<'_>, user: &UserName) -> Result<()>
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct SaveDraft {
     /// Boxed to keep `Action` small.
-    pub place: Box<DraftPlace>,
+    pub place: Box<DraftLocation>,
     /// `None` removes the draft, also in a conversation that the caller has left.
     pub text: Option<Text>,
     pub replaces: Option<Timestamp>,
@@ -131,7 +131,7 @@ pub struct DraftPage {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadDrafts {
     pub user: UserName,
-    pub after: Option<DraftPlace>,
+    pub after: Option<DraftLocation>,
 }
 
 impl Read for ReadDrafts {

@@ -3,7 +3,7 @@
 use crate::testing::prelude::*;
 
 fn save(words: Option<&str>, thread: u64, replaces: Option<Timestamp>) -> SaveDraft {
-    let place = DraftPlace { channel: channel("general"), thread: Some(Timestamp(thread)) }.into();
+    let place = DraftLocation { channel: channel("general"), thread: Some(Timestamp(thread)) }.into();
     SaveDraft { place, text: words.map(text), replaces }
 }
 

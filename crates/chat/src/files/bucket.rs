@@ -1,6 +1,7 @@
 //! Records that the bytes of a file have moved to the team's bucket. `SealFile` brings them back.
 
 use crate::files;
+use crate::metadata::{MetadataName, MetadataRecord};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
@@ -14,7 +15,6 @@ use crate::types::manifest::Manifest;
 use crate::types::names::UserName;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
-use crate::vault::{VaultName, VaultRecord};
 use serde::{Deserialize, Serialize};
 
 /// The largest file has a manifest of 64 KiB.
@@ -26,13 +26,13 @@ pub struct MoveFile {
     pub id: FileId,
     /// That of the objects in the bucket. It follows the generation of the nodes' copies.
     pub generation: u32,
-    /// The `written_at` of the bucket's record in the vault. After a change, the team may no longer use that bucket.
+    /// The `written_at` of the bucket's record in the cluster metadata. After a change, the team may no longer use that bucket.
     pub chosen_at: Timestamp,
 }
 
 impl MoveFile {
     fn check(&self, store: &Overlay<'_>) -> Result<Manifest, Failure> {
-        let chosen = store.read::<VaultRecord>(&VaultName::Bucket.key())?;
+        let chosen = store.read::<MetadataRecord>(&MetadataName::Bucket.key())?;
         require(chosen.is_some_and(|record| record.written_at == self.chosen_at), Refusal::LeaseLost)?;
         let known = store.read::<Manifest>(&keys::manifest(self.id))?;
         let known = known.filter(|known| known.generation.checked_add(1) == Some(self.generation));

@@ -33,13 +33,13 @@ impl Read for ReadFile {
     const COST: Cost = Cost::Record;
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<FileState, Failure> {
-        let FilePlace { file, received, .. } = *ReadFilePlace { id: self.id }.answer(store, reader)?;
+        let FileLocation { file, received, .. } = *ReadFileLocation { id: self.id }.answer(store, reader)?;
         Ok(FileState { file, received })
     }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct FilePlace {
+pub struct FileLocation {
     pub file: File,
     pub received: u32,
     pub user: UserName,
@@ -48,23 +48,23 @@ pub struct FilePlace {
 
 /// Like [`ReadFile`], with the uploader and the message.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct ReadFilePlace {
+pub struct ReadFileLocation {
     pub id: FileId,
 }
 
-impl Read for ReadFilePlace {
-    type Output = Box<FilePlace>;
+impl Read for ReadFileLocation {
+    type Output = Box<FileLocation>;
 
     const COST: Cost = Cost::Record;
 
-    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Box<FilePlace>, Failure> {
+    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Box<FileLocation>, Failure> {
         let id = self.id;
         let files::Record { info, channel, user, received, message, .. } = files::require_any(store, id)?;
-        // An open cluster does not know its readers.
+        // A cluster without accounts does not know its readers.
         let is_foreign = reader.name().is_some_and(|reader| *reader != user);
-        let is_hidden = message.is_none() && is_foreign && accounts::is_closed(store)?;
+        let is_hidden = message.is_none() && is_foreign && accounts::has_accounts(store)?;
         require(!is_hidden && reader.may_see(store, &channel)?, Refusal::FileNotFound(id))?;
-        Ok(FilePlace { file: File { id, info }, received, user, message: Some(channel).zip(message) }.into())
+        Ok(FileLocation { file: File { id, info }, received, user, message: Some(channel).zip(message) }.into())
     }
 }
 

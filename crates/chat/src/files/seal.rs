@@ -12,7 +12,7 @@ use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::types::ids::FileId;
-use crate::types::manifest::{Manifest, Piece};
+use crate::types::manifest::{FileChunk, Manifest};
 use crate::types::names::UserName;
 use crate::types::refusal::Refusal;
 use serde::{Deserialize, Serialize};
@@ -94,39 +94,44 @@ impl Operation for SealFile {
 
 /// Where the bytes of a file are.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum PiecePlace {
+#[serde(rename = "PiecePlace")] // The fixtures of the releases know it by this name.
+pub enum ChunkLocation {
     /// Some are still missing. The others are parts in the store.
     Incomplete,
     /// All are parts in the store.
     Store,
-    Beside(Piece),
-    Bucket(Piece),
+    Beside(FileChunk),
+    Bucket(FileChunk),
 }
 
-/// The place of one piece of a file.
+/// The place of one chunk of a file.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct ReadPiece {
+pub struct ReadFileChunk {
     pub id: FileId,
     pub number: u32,
     /// An import reads the files of any conversation.
     pub is_operator: bool,
 }
 
-impl Read for ReadPiece {
-    type Output = PiecePlace;
+impl Read for ReadFileChunk {
+    type Output = ChunkLocation;
     const COST: Cost = Cost::Record;
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         Some(if self.is_operator { Right::Operator } else { Right::Read })
     }
 
-    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<PiecePlace, Failure> {
+    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<ChunkLocation, Failure> {
         let Self { id, number, is_operator } = *self;
         let state = ReadFile { id }.answer(store, if is_operator { Reader::Unrestricted } else { reader })?;
         let Some((manifest, is_moved)) = manifest_of(store, id)? else {
-            return Ok(if state.received < state.file.info.bytes { PiecePlace::Incomplete } else { PiecePlace::Store });
+            return Ok(if state.received < state.file.info.bytes {
+                ChunkLocation::Incomplete
+            } else {
+                ChunkLocation::Store
+            });
         };
-        let piece = manifest.pieces().nth(number as usize).ok_or(Refusal::FileNotFound(id))?;
-        Ok(if is_moved { PiecePlace::Bucket(piece) } else { PiecePlace::Beside(piece) })
+        let chunk = manifest.chunks().nth(number as usize).ok_or(Refusal::FileNotFound(id))?;
+        Ok(if is_moved { ChunkLocation::Bucket(chunk) } else { ChunkLocation::Beside(chunk) })
     }
 }

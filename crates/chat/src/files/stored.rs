@@ -5,7 +5,7 @@ use crate::table::keys;
 use crate::table::kv::{Direction, ReadKv, Result, Table};
 use crate::table::overlay::{Overlay, decode};
 use crate::types::ids::FileId;
-use crate::types::manifest::{Manifest, PIECE_BYTES};
+use crate::types::manifest::{FILE_CHUNK_BYTES, Manifest};
 use crate::types::time::Timestamp;
 use std::ops::ControlFlow;
 
@@ -65,12 +65,12 @@ pub fn in_parts(kv: &dyn ReadKv) -> Result<Vec<(FileId, u32)>> {
     Ok(found)
 }
 
-/// The bytes that the parts of a file have of one piece. Empty if they have none.
-pub fn piece(kv: &dyn ReadKv, id: FileId, number: u32) -> Result<Vec<u8>> {
+/// The bytes that the parts of a file have of one chunk. Empty if they have none.
+pub fn chunk(kv: &dyn ReadKv, id: FileId, number: u32) -> Result<Vec<u8>> {
     let store = Overlay::new(kv);
     let Some(file) = files::find(&store, id)? else { return Ok(Vec::new()) };
-    let begin = number.saturating_mul(PIECE_BYTES);
-    let end = begin.saturating_add(PIECE_BYTES);
+    let begin = number.saturating_mul(FILE_CHUNK_BYTES);
+    let end = begin.saturating_add(FILE_CHUNK_BYTES);
     let first = file.parts.partition_point(|offset| *offset <= begin).saturating_sub(1);
     let mut bytes = Vec::new();
     for &offset in file.parts.iter().skip(first).take_while(|offset| **offset < end) {

@@ -261,8 +261,8 @@ fn r34_a_file_is_sealed_once_by_its_uploader_and_the_manifest_goes_with_it() {
     }
     assert_eq!(cluster.by("bob", seal(id, &[8; 600], false)), refused(Refusal::FileTaken(FileId(id))));
     assert_eq!(cluster.by("eve", begin(401)), refused(Refusal::FilesFull));
-    let place = |by, is_operator| cluster.read_by(by, ReadPiece { id: FileId(id), number: 0, is_operator }.into());
-    assert!(matches!(place("bob", false), Ok(Found::Piece(PiecePlace::Beside(piece))) if piece.matches(&[7; 600])));
+    let place = |by, is_operator| cluster.read_by(by, ReadFileChunk { id: FileId(id), number: 0, is_operator }.into());
+    assert!(matches!(place("bob", false), Ok(Found::Piece(ChunkLocation::Beside(chunk))) if chunk.matches(&[7; 600])));
     assert!(place("eve", false).is_err() && place("eve", true).is_err(), "the file is not posted");
 
     cluster.at += DAY_US + MINUTE_US;
@@ -277,23 +277,23 @@ fn r34_a_file_is_sealed_once_by_its_uploader_and_the_manifest_goes_with_it() {
 #[test]
 fn r34_a_move_replaces_the_parts_and_takes_no_further_space() {
     let mut cluster = Cluster::team(10);
-    let content = Vec::from_iter((0..PIECE_BYTES + 10).map(|at| (at % 251) as u8));
+    let content = Vec::from_iter((0..FILE_CHUNK_BYTES + 10).map(|at| (at % 251) as u8));
     let bytes_max = content.len() as u64 + 5;
-    let id = cluster.done("bob", Proof::Gateway, begin_file(PIECE_BYTES + 10, bytes_max));
-    // These parts do not end where a piece ends.
+    let id = cluster.done("bob", Proof::Gateway, begin_file(FILE_CHUNK_BYTES + 10, bytes_max));
+    // These parts do not end where a chunk ends.
     for (offset, part) in (0..).step_by(400_000).zip(content.chunks(400_000)) {
         assert_eq!(stored::in_parts(&cluster.disk), Ok(Vec::new()), "an incomplete file does not move");
         cluster.done("bob", Proof::Gateway, AddPart { id: FileId(id), offset, part: Packed(part.to_vec()).into() });
     }
     cluster.upgrade(11);
-    assert_eq!(stored::in_parts(&cluster.disk), Ok(vec![(FileId(id), PIECE_BYTES + 10)]));
-    let pieces =
-        |cluster: &Cluster| [0, 1, 2].map(|number| stored::piece(&cluster.disk, FileId(id), number).expect("read"));
-    assert!(pieces(&cluster).concat() == content);
+    assert_eq!(stored::in_parts(&cluster.disk), Ok(vec![(FileId(id), FILE_CHUNK_BYTES + 10)]));
+    let chunks =
+        |cluster: &Cluster| [0, 1, 2].map(|number| stored::chunk(&cluster.disk, FileId(id), number).expect("read"));
+    assert!(chunks(&cluster).concat() == content);
 
     assert_eq!(cluster.by("bob", seal(id, &content, false)), refused(Refusal::FileTaken(FileId(id))));
     cluster.operate(seal(id, &content, true));
-    assert_eq!((stored::in_parts(&cluster.disk), pieces(&cluster).concat()), (Ok(Vec::new()), Vec::new()));
+    assert_eq!((stored::in_parts(&cluster.disk), chunks(&cluster).concat()), (Ok(Vec::new()), Vec::new()));
     assert!(cluster.read_by("bob", ReadFilePart { id: FileId(id), offset: 0 }.into()).is_err());
     assert_eq!(cluster.by("eve", begin_file(6, bytes_max)), refused(Refusal::FilesFull));
     cluster.done("eve", Proof::Gateway, begin_file(5, bytes_max));
@@ -305,7 +305,7 @@ fn r36_a_file_moves_only_to_the_present_bucket_and_returns_only_with_its_generat
     let id = cluster.done("bob", Proof::Gateway, begin(600));
     cluster.done("bob", Proof::Gateway, seal(id, &[7; 600], false));
     let mut choose =
-        |replaces| cluster.operate(WriteVault { name: VaultName::Bucket, replaces, content: Packed::default() });
+        |replaces| cluster.operate(WriteMetadata { name: MetadataName::Bucket, replaces, content: Packed::default() });
     let former = choose(None);
     let chosen_at = choose(Some(former));
     let mut moves = |generation, chosen_at| {

@@ -50,7 +50,7 @@ pub struct NewGroup {
 
 impl NewGroup {
     fn free_handle(&self, store: &Overlay<'_>) -> Result<UserName, Failure> {
-        accounts::require_closed(store)?;
+        accounts::require_accounts(store)?;
         require_space(store)?;
         if self.origin.source == Source::Admin {
             return require_free(store, &self.handle).map(|()| self.handle.clone());

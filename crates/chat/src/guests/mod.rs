@@ -109,7 +109,7 @@ pub struct GuestAccess {
 impl GuestAccess {
     /// The keys of the channels. A private one needs a caller who is in it.
     fn keys(&self, store: &Overlay<'_>, caller: &UserName) -> Result<Vec<ChannelName>, Failure> {
-        accounts::require_closed(store)?;
+        accounts::require_accounts(store)?;
         let key = |name: &ChannelName| {
             require(!name.is_direct(), Refusal::MembersFixed)?;
             Ok(conversations::require_visible(store, &renames::key_of(store, name)?, caller)?.name)
@@ -184,7 +184,7 @@ impl Operation for SetReach {
                 access.keys(store, caller)?;
             }
         }
-        accounts::require_closed(store)?;
+        accounts::require_accounts(store)?;
         require(!accounts::is_last_admin(store, user)?, Refusal::LastAdmin(user.clone()))?;
         Ok(ChannelName::accounts())
     }
@@ -276,7 +276,7 @@ impl Operation for LimitApp {
     }
 
     fn validate(&self, store: &Overlay<'_>, caller: &UserName) -> Validated {
-        accounts::require_closed(store)?;
+        accounts::require_accounts(store)?;
         self.change.validate(store, caller)
     }
 

@@ -104,7 +104,7 @@ pub(crate) fn named_by(store: &Overlay<'_>, (channel, id): MessageKey<'_>) -> Re
 
 /// Keeps the users that the caller knows and that can read the caller's message, except its sender.
 fn readers(context: &Context<'_, '_, '_>, message: MessageKey<'_>, users: &[UserName]) -> Result<Vec<UserName>> {
-    let is_open = !accounts::is_closed(context.store)?;
+    let is_open = !accounts::has_accounts(context.store)?;
     let mut readers = Vec::new();
     for user in users {
         if user == context.user && senders::of_own(context, message)? == *user {

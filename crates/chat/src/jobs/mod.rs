@@ -80,9 +80,9 @@ pub struct Waiting {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Trouble {
+pub struct LastError {
     pub at: Timestamp,
-    /// The server that failed. A success there ends the trouble.
+    /// The server that failed. A success there ends the error.
     pub host: String,
     pub cause: String,
 }
@@ -95,7 +95,7 @@ pub struct Progress {
     pub through: Timestamp,
     /// The deliveries that have failed, and will be tried again.
     pub retrying: u32,
-    pub trouble: Option<Trouble>,
+    pub trouble: Option<LastError>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -228,7 +228,7 @@ impl Operation for SaveProgress {
     }
 }
 
-/// The jobs that have begun. Only admins may read them, because a trouble can name a user's address.
+/// The jobs that have begun. Only admins may read them, because an error can name a user's address.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadJobs;
 

@@ -3,7 +3,7 @@
 //! Each is a record with a timer. When it is due, a gateway sends an ordinary post that carries the record's [`Ticket`].
 //! That post is refused unless the record is unchanged, and its apply removes the record. So a message goes out once, and
 //! with the rights of that moment. If it is refused, the record stays without a timer, and a notice tells its author.
-//! The post of a repeating reminder also names the next turn, and puts the record back with a new revision.
+//! The post of a repeating reminder also names the next occurrence, and puts the record back with a new revision.
 
 pub mod ops;
 pub mod plan;
@@ -87,7 +87,7 @@ fn require_current(store: &Overlay<'_>, ticket: &Ticket) -> Result<Scheduled, Fa
     if found.revision == ticket.revision { Ok(found) } else { Err(Refusal::ChangedMeanwhile.into()) }
 }
 
-/// A ticket must be current, and its author must not be suspended. A post names a later turn exactly if its ticket's record repeats.
+/// A ticket must be current, and its author must not be suspended. A post names a later occurrence exactly if its ticket's record repeats.
 pub(crate) fn check_post(store: &Overlay<'_>, post: &RichPost) -> Result<(), Failure> {
     let record = post.ticket().map(|ticket| require_current(store, ticket)).transpose()?;
     if let Some((ticket, record)) = post.ticket().zip(record.as_ref())
@@ -97,8 +97,8 @@ pub(crate) fn check_post(store: &Overlay<'_>, post: &RichPost) -> Result<(), Fai
     }
 
     let fits = match record.filter(|record| record.destination.repeat().is_some()) {
-        Some(record) => post.next_turn() > Some(record.due_at),
-        None => post.next_turn().is_none(),
+        Some(record) => post.next_occurrence() > Some(record.due_at),
+        None => post.next_occurrence().is_none(),
     };
     require(fits, Refusal::ChangedMeanwhile)
 }
@@ -195,8 +195,8 @@ pub(crate) fn sent(context: &mut Context<'_, '_, '_>, ticket: &Ticket, next: Opt
     Ok(())
 }
 
-fn can_tell(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
-    Ok(accounts::is_closed(store)? && !attributes::is_bot(store, user)?)
+fn can_notify(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
+    Ok(accounts::has_accounts(store)? && !attributes::is_bot(store, user)?)
 }
 
 /// Fires the reminder of a message. If the message was deleted, a notice takes its place.
@@ -214,7 +214,7 @@ pub(crate) fn remind(
     let Some(channel) = reminders::unsave_if_deleted(context.store, user, id)? else { return Ok(()) };
     let is_enabled = accounts::find(context.store, user)?.is_some_and(|account| !account.is_disabled);
     // Only the newest timestamp is a free id.
-    if context.is_newest && is_enabled && can_tell(context.store, user)? {
+    if context.is_newest && is_enabled && can_notify(context.store, user)? {
         let at = context.at;
         let destination = Destination::LostReminder(channel);
         Scheduled { id: ScheduledId(at), revision: at, due_at, text: Text::deleted(), destination, unsent: None }

@@ -1,6 +1,6 @@
 //! Schedule a message, change it, and return it to its author.
 
-use super::{Destination, Scheduled, Unsent, can_tell, count, require_current, require_known};
+use super::{Destination, Scheduled, Unsent, can_notify, count, require_current, require_known};
 use crate::accounts;
 use crate::files::uploads;
 use crate::messages::grant;
@@ -85,7 +85,7 @@ impl Operation for ScheduleMessage {
             Some(channel) => {
                 self.destination.post(channel.clone(), self.text.clone()).validate(store, user)?;
             }
-            None => accounts::require_closed(store)?,
+            None => accounts::require_accounts(store)?,
         }
         // An operation before this one may have ended the caller's access, with all of the caller's records.
         require(!accounts::find(store, user)?.is_some_and(|account| account.is_disabled), Refusal::Unauthenticated)?;
@@ -212,7 +212,7 @@ impl Operation for ReturnScheduled {
         let old = require_current(context.store, &self.ticket)?;
         context.require_newest()?;
         old.remove_record(context.store, user)?;
-        if can_tell(context.store, user)?
+        if can_notify(context.store, user)?
             && matches!(old.destination, Destination::Conversation(..) | Destination::Planned(_))
         {
             let text = self.notice.clone();

@@ -1,4 +1,4 @@
-//! The reader and the turns of a reminder. The store only keeps the rule: a gateway computes each next turn from it.
+//! The reader and the occurrences of a reminder. The store only keeps the rule: a gateway computes each next occurrence from it.
 
 use crate::types::names::{ChannelName, Label};
 use crate::types::tagged::tagged;
@@ -30,9 +30,9 @@ tagged! {
     Interval(interval: u8) = 1,
     /// Only for weeks. The lowest bit is Monday.
     Weekdays(weekdays: u8) = 0,
-    /// The first turn. The units count from its local day.
+    /// The first occurrence. The units count from its local day.
     First(first: Timestamp),
-    /// The local time of each turn, from midnight.
+    /// The local time of each occurrence, from midnight.
     Minute(minute: u16),
     Zone(zone: Label),
 }

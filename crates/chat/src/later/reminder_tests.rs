@@ -1,4 +1,4 @@
-//! Each turn of a reminder comes once, a due one stays in the inbox, and none ends in silence.
+//! Each occurrence of a reminder comes once, a due one stays in the inbox, and none ends in silence.
 
 use super::tests::{post_of, timers};
 use crate::testing::prelude::*;

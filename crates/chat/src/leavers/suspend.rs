@@ -92,7 +92,7 @@ pub(crate) fn settle_tokens(context: &mut Context<'_, '_, '_>, user: &UserName) 
     for (owner, id, maker) in suspension::made_tokens(context.store)? {
         if maker == *user && suspension::settle_token(context.store, &owner, id, None)? {
             audit::add_and_emit(context, AccountChange::People { user: owner, act: PeopleAct::TokenSuspended })?;
-            AccountNotice::TokensSuspended(maker).tell_admins(context.store);
+            AccountNotice::TokensSuspended(maker).notify_admins(context.store);
         }
     }
     Ok(())
@@ -102,7 +102,7 @@ pub(crate) fn settle_tokens(context: &mut Context<'_, '_, '_>, user: &UserName) 
 pub(crate) fn suspend_tokens_of_leavers(store: &mut Overlay<'_>) -> Result<()> {
     for (owner, id, maker) in suspension::made_tokens(store)? {
         if suspension::settle_token(store, &owner, id, None)? {
-            AccountNotice::TokensSuspended(maker).tell_admins(store);
+            AccountNotice::TokensSuspended(maker).notify_admins(store);
         }
     }
     Ok(())

@@ -50,7 +50,7 @@ impl Operation for DeleteChannel {
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
         let channel = &self.channel;
-        accounts::require_closed(store)?;
+        accounts::require_accounts(store)?;
         let is_allowed = is_in_charge(store, &renames::key_of(store, channel)?, user)?;
         require(is_allowed, Refusal::ChannelNotFound(channel.clone()))?;
         channels::require_known(store, channel)?;

@@ -81,7 +81,7 @@ impl Operation for MakePrivate {
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
-        accounts::require_closed(store)?;
+        accounts::require_accounts(store)?;
         conversations::require_changeable(store, &self.channel, user)?;
         Ok(self.channel.clone())
     }

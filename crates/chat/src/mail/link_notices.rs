@@ -15,22 +15,22 @@ use crate::types::ids::TokenId;
 use crate::types::names::UserName;
 use crate::types::old_rule::OldRule;
 
-pub(crate) fn tell_of_link(context: &mut Context<'_, '_, '_>, owner: &UserName) -> Result<()> {
-    tell(context, owner, LinkKind::Made, AccountNotice::LinkMade(TokenId(context.at), context.user.clone()))
+pub(crate) fn notify_of_link(context: &mut Context<'_, '_, '_>, owner: &UserName) -> Result<()> {
+    notify(context, owner, LinkKind::Made, AccountNotice::LinkMade(TokenId(context.at), context.user.clone()))
 }
 
-pub(crate) fn tell_of_use(context: &mut Context<'_, '_, '_>, link: &TokenHash) -> Result<()> {
+pub(crate) fn notify_of_use(context: &mut Context<'_, '_, '_>, link: &TokenHash) -> Result<()> {
     let before = Overlay::new(context.store.kv());
     let Some(token) = accounts::token(&before, link)? else { return Ok(()) };
     if token.kind != TokenKind::Link || links::is_reset(&before, &token)? {
         return Ok(());
     }
-    tell(context, &token.user, LinkKind::Used, AccountNotice::LinkUsed(token.id))
+    notify(context, &token.user, LinkKind::Used, AccountNotice::LinkUsed(token.id))
 }
 
-fn tell(context: &mut Context<'_, '_, '_>, owner: &UserName, kind: LinkKind, notice: AccountNotice) -> Result<()> {
+fn notify(context: &mut Context<'_, '_, '_>, owner: &UserName, kind: LinkKind, notice: AccountNotice) -> Result<()> {
     if context.replays(OldRule::NoAccountNotices)
-        || !accounts::is_closed(context.store)?
+        || !accounts::has_accounts(context.store)?
         || attributes::is_bot(context.store, owner)?
     {
         return Ok(());
@@ -44,7 +44,7 @@ fn tell(context: &mut Context<'_, '_, '_>, owner: &UserName, kind: LinkKind, not
     if let Some(address) = &before.attributes.email {
         links::queue_warning(context, owner, kind, address);
     }
-    notice.tell(context.store, owner);
+    notice.notify(context.store, owner);
     Ok(())
 }
 

@@ -43,12 +43,12 @@ fn author_key(id: Timestamp) -> Vec<u8> {
 }
 
 /// A message from before cluster version 12 was not counted.
-pub(super) fn require_share(store: &Overlay<'_>, author: &UserName) -> Result<(), Failure> {
+pub(super) fn require_quota(store: &Overlay<'_>, author: &UserName) -> Result<(), Failure> {
     count_of(author).require_below(store, OF_AUTHOR_MAX, Kept::Streams)
 }
 
 /// Runs when the last timer of a message has gone.
-fn release_share(store: &mut Overlay<'_>, id: Timestamp) -> Result<()> {
+fn release_quota(store: &mut Overlay<'_>, id: Timestamp) -> Result<()> {
     let Some(author) = store.read::<UserName>(&author_key(id))? else { return Ok(()) };
     store.delete(author_key(id));
     count_of(&author).add(store, -1)
@@ -126,7 +126,7 @@ impl Stream {
     fn end(self, context: &mut Context<'_, '_, '_>, end: StreamEnd) -> Result<ChangedMessage> {
         let Self { id, message: MessageToChange { block, mut notes, author }, growing } = self;
         timer(id, growing.checked_at).cancel(context.store);
-        release_share(context.store, id)?;
+        release_quota(context.store, id)?;
         notes.push(Note::Streamed(end, context.at));
         notes::put(context.store, &block.channel, id, notes);
         context.emit(Change::MessageFinished { channel: block.channel.clone(), id });
@@ -138,10 +138,10 @@ impl Stream {
 /// Runs when a message's timer fires. An abandoned answer gives its item back, so that another copy of the agent takes
 /// it.
 pub(crate) fn check(context: &mut Context<'_, '_, '_>, id: Timestamp) -> Result<()> {
-    let Some(block) = blocks::find_block(context.store, id)? else { return release_share(context.store, id) };
+    let Some(block) = blocks::find_block(context.store, id)? else { return release_quota(context.store, id) };
     let message = MessageToChange::read(context.store, block, id)?;
     let author = message.author.clone();
-    let Ok(mut stream) = Stream::of(id, message) else { return release_share(context.store, id) };
+    let Ok(mut stream) = Stream::of(id, message) else { return release_quota(context.store, id) };
     if stream.growing.is_idle {
         let item = stream.growing.item;
         stream.end(context, StreamEnd::Abandoned)?;

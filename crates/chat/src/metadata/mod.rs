@@ -20,7 +20,8 @@ use serde::{Deserialize, Serialize};
 
 /// Stored: add new variants at the end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub enum VaultName {
+#[serde(rename = "VaultName")] // The fixtures of the releases know it by this name.
+pub enum MetadataName {
     /// The gateways' certificate, and the state of its renewal.
     Certificate,
     /// The codes with which machines join.
@@ -33,7 +34,7 @@ pub enum VaultName {
     Backups,
     /// The problems that the admins knew of before `Findings`.
     #[serde(rename = "Alerts")] // The fixtures of the releases know it by this name.
-    Bulletins,
+    AdminNotifications,
     /// The bucket for files.
     Bucket,
     /// The settings and the state of SCIM, LDAP, and the provider's groups.
@@ -43,10 +44,11 @@ pub enum VaultName {
     /// The progress of the check of those objects.
     BucketCheck,
     /// The items that jobs have set aside, and the jobs and services that fail.
-    Setbacks,
+    #[serde(rename = "Setbacks")]
+    JobFailures,
     /// The facts on which risks depend, and the risks that the admins knew of before `Findings`.
     Risks,
-    /// The key of the seals that must outlast a restore. It is written once.
+    /// The key of the encrypted tokens that must outlast a restore. It is written once.
     SealKey,
     /// The devices that were warned of the end of their session.
     WarnedDevices,
@@ -56,7 +58,7 @@ pub enum VaultName {
     Findings,
 }
 
-impl VaultName {
+impl MetadataName {
     /// Whether a restore keeps the newer record.
     pub(crate) fn is_access(self) -> bool {
         match self {
@@ -65,8 +67,8 @@ impl VaultName {
             Self::Rotation => false,
             // These describe the backup's own files.
             Self::Bucket | Self::FileKey | Self::BucketCheck => false,
-            Self::Chores | Self::Backups | Self::Setbacks | Self::WarnedDevices => false,
-            Self::Bulletins | Self::Risks | Self::Findings => false,
+            Self::Chores | Self::Backups | Self::JobFailures | Self::WarnedDevices => false,
+            Self::AdminNotifications | Self::Risks | Self::Findings => false,
         }
     }
 
@@ -75,27 +77,27 @@ impl VaultName {
         if matches!(self, Self::Rotation | Self::Findings) { 14 } else { 0 }
     }
 
-    /// The key in the store, whose value is a `VaultRecord`.
+    /// The key in the store, whose value is a `MetadataRecord`.
     pub fn key(self) -> Vec<u8> {
         compose(Family::Vault, &[], Some(self as u64))
     }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct VaultRecord {
+pub struct MetadataRecord {
     pub written_at: Timestamp,
     pub content: Packed,
 }
 
 /// Replaces a record. It is refused with `LeaseLost`, unless `replaces` is the `written_at` of the current one.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct WriteVault {
-    pub name: VaultName,
+pub struct WriteMetadata {
+    pub name: MetadataName,
     pub replaces: Option<Timestamp>,
     pub content: Packed,
 }
 
-impl Operation for WriteVault {
+impl Operation for WriteMetadata {
     type Output = Done;
 
     const GUESTS: Guests<Self> = Guests::LikeMembers;
@@ -121,26 +123,26 @@ impl Operation for WriteVault {
     }
 
     fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
-        let current = store.read::<VaultRecord>(&self.name.key())?;
+        let current = store.read::<MetadataRecord>(&self.name.key())?;
         require(current.map(|record| record.written_at) == self.replaces, Refusal::LeaseLost)?;
         Ok(ChannelName::accounts())
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
-        let record = VaultRecord { written_at: context.at, content: self.content.clone() };
+        let record = MetadataRecord { written_at: context.at, content: self.content.clone() };
         context.store.put(self.name.key(), encode(&record));
         Ok(context.done())
     }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct ReadVault {
-    pub name: VaultName,
+pub struct ReadMetadata {
+    pub name: MetadataName,
 }
 
-impl Read for ReadVault {
-    type Output = Option<VaultRecord>;
+impl Read for ReadMetadata {
+    type Output = Option<MetadataRecord>;
 
     const COST: Cost = Cost::Record;
 

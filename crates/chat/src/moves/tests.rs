@@ -148,7 +148,7 @@ fn stars_reactions_votes_files_and_reminders_follow() {
     let timers = cluster.read("operator", ReadTimers { after: None }).expect("the timers");
     let tasks = Vec::from_iter(timers.into_iter().map(|timer| timer.task));
     assert_eq!(tasks, [Task::Remind(user("eve"), new), Task::ClosePoll(new)]);
-    let place = cluster.read("eve", ReadFilePlace { id: file }).expect("the file");
+    let place = cluster.read("eve", ReadFileLocation { id: file }).expect("the file");
     assert_eq!((place.message, cluster.count(b'P')), (Some((channel("plans"), new)), 1));
 
     cluster.by("eve", Vote { id: new, chosen: PollVote::default() }).expect("taken back");

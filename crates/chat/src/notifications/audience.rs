@@ -1,4 +1,4 @@
-//! Lists the receivers whom a message may concern. `news.rs` decides for each of them.
+//! Lists the receivers whom a message may concern. `undelivered.rs` decides for each of them.
 
 use crate::accounts::attributes::{AccountKind, Profile};
 use crate::groups;

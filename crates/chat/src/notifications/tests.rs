@@ -18,7 +18,8 @@ impl Cluster {
 
     /// The texts that arrived from `since` on.
     fn notified(&self, receiver: &Receiver, since: Timestamp) -> Option<Vec<String>> {
-        let read = ReadNews { receiver: receiver.clone(), channels: Vec::new(), since, until: Timestamp(u64::MAX) };
+        let read =
+            ReadUndelivered { receiver: receiver.clone(), channels: Vec::new(), since, until: Timestamp(u64::MAX) };
         let missed = self.read("operator", read).expect("news")?.missed;
         Some(missed.into_iter().flat_map(|missed| missed.excerpts).map(|excerpt| excerpt.text).collect())
     }
@@ -135,7 +136,7 @@ fn a_guests_date_ends_the_pushes_without_its_timer() {
     cluster.operate(SetReach { user: user("bob"), change: ReachChange::Guest(access).into() });
     let receiver = cluster.subscribes("bob", "https://a", None);
 
-    let read = ReadNews { receiver, channels: Vec::new(), since: Timestamp(0), until: Timestamp(END) };
+    let read = ReadUndelivered { receiver, channels: Vec::new(), since: Timestamp(0), until: Timestamp(END) };
     let is_told = |now| {
         let kv = cluster.disk.at(Timestamp(now));
         read.answer(&crate::Overlay::new(&kv), Reader::Unrestricted).expect("reads").is_some()

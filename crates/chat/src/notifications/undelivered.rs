@@ -57,7 +57,7 @@ pub struct Missed {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct News {
+pub struct Undelivered {
     pub profile: Profile,
     /// The gateway checks whether the token's session has ended.
     pub device: Option<(Device, Option<Token>)>,
@@ -68,7 +68,7 @@ pub struct News {
 
 /// The new items that arrived from `since` to `until`, without those of `@here`. `None` if the receiver is gone.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct ReadNews {
+pub struct ReadUndelivered {
     pub receiver: Receiver,
     /// Empty for all conversations.
     pub channels: Vec<ChannelName>,
@@ -121,7 +121,7 @@ fn excerpt(store: &Overlay<'_>, reader: &UserName, item: &Item, arrived_at: Time
     Ok(Excerpt { id: item.id, arrived_at, thread, reason: item.reason, author, text })
 }
 
-impl ReadNews {
+impl ReadUndelivered {
     fn missed(&self, store: &Overlay<'_>, since: Timestamp, shown_max: usize) -> Result<Vec<Missed>> {
         let user = &self.receiver.user;
         let keeps = |item: &Item| {
@@ -151,8 +151,8 @@ impl ReadNews {
     }
 }
 
-impl Read for ReadNews {
-    type Output = Option<Box<News>>;
+impl Read for ReadUndelivered {
+    type Output = Option<Box<Undelivered>>;
 
     const COST: Cost = Cost::Inbox;
 
@@ -178,6 +178,6 @@ impl Read for ReadNews {
             None if wants_missed_mail(&profile) => (None, self.missed(store, self.since, MAILED_MAX)?),
             None => return Ok(None),
         };
-        Ok(Some(Box::new(News { profile, device, team: team::stored(store)?, missed })))
+        Ok(Some(Box::new(Undelivered { profile, device, team: team::stored(store)?, missed })))
     }
 }

@@ -41,7 +41,7 @@ pub(crate) fn follow_devices(context: &mut Context<'_, '_, '_>, user: &UserName)
         && has_device(&Overlay::new(context.store.kv()))?
         && !has_device(context.store)?
     {
-        AccountNotice::RingsLost.tell(context.store, user);
+        AccountNotice::RingsLost.notify(context.store, user);
     }
     Ok(())
 }
@@ -71,7 +71,7 @@ pub(crate) fn drop_leaver(context: &mut Context<'_, '_, '_>, user: &UserName) ->
 /// Asks the admins to replace the secrets that the user knows. The sources go on, because monitoring must not stop.
 pub(crate) fn name_known_sources(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
     for source in sources::made_by(store, user)? {
-        AccountNotice::SourceKnown(user.clone(), source.id, source.name).tell_admins(store);
+        AccountNotice::SourceKnown(user.clone(), source.id, source.name).notify_admins(store);
     }
     Ok(())
 }

@@ -18,7 +18,7 @@
 //! | `topic`, hash | the user whose pager has or had this topic |
 //! | `calendar`, hash | the user whose pager has or had this code of a calendar |
 //! | `timer`, time, task | a timer that waits |
-//! | `key` | the key that seals the tokens of rings |
+//! | `key` | the key that encrypts the tokens of rings |
 //! | `settings` | the settings for outside services |
 //! | `monthly` | the time of the next monthly test |
 

@@ -47,7 +47,7 @@ pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Foll
 }
 
 /// Default channels and groups add members, too, but nobody has chosen those channels for the person.
-pub(super) fn tell_added_members<O>(_: &O, context: &mut Context<'_, '_, '_>) -> Followed {
+pub(super) fn notify_added_members<O>(_: &O, context: &mut Context<'_, '_, '_>) -> Followed {
     if !context.has(Feature::ChannelTraces) {
         return Ok(());
     }
@@ -81,7 +81,7 @@ pub(super) fn block_in_directory(disabled: &DisableUser, context: &mut Context<'
 pub(super) fn end_passkeys_and_devices(used: &UsePasswordLink, context: &mut Context<'_, '_, '_>) -> Followed {
     sign_in::remove_passkeys(context.store, context.user)?;
     on_call::hooks::follow_devices(context, context.user)?;
-    link_notices::tell_of_use(context, &used.link)?;
+    link_notices::notify_of_use(context, &used.link)?;
     end_own_pause(used, context)
 }
 
@@ -100,7 +100,7 @@ pub(super) fn end_pause_by_session(created: &CreateToken, context: &mut Context<
 pub(super) fn follow_sign_on(sign_on: &SignOn, context: &mut Context<'_, '_, '_>) -> Followed {
     on_call::hooks::follow_devices(context, context.user)?;
     if let Some(voucher) = &sign_on.visitor.voucher {
-        link_notices::tell_of_use(context, voucher)?;
+        link_notices::notify_of_use(context, voucher)?;
     }
     Ok(())
 }
@@ -126,7 +126,7 @@ pub(super) fn begin_recovery(link: &CreatePasswordLink, context: &mut Context<'_
         addresses::end_proposal(context, &link.user)?;
         provisioning::after_link(context, &link.user)?;
     }
-    link_notices::tell_of_link(context, &link.user)?;
+    link_notices::notify_of_link(context, &link.user)?;
     Ok(())
 }
 
@@ -184,7 +184,7 @@ pub(super) fn follow_rich_post(rich: &RichPost, context: &mut Context<'_, '_, '_
     let everyone = rich.with.contains(&PostPart::Everyone).then_some(is_for_active);
     arrivals::posted(context, &rich.post.channel, everyone)?;
     if let Some(ticket) = rich.ticket() {
-        later::sent(context, ticket, rich.next_turn())?;
+        later::sent(context, ticket, rich.next_occurrence())?;
     }
     if let Some(item) = rich.item() {
         arrivals::set_handled(context, context.user, item, true)?;

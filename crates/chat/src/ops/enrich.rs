@@ -20,7 +20,7 @@ impl Action {
         }
     }
 
-    /// Parses the text. The primary does so within the wall of validation, because a state machine has no wall.
+    /// Parses the text. The primary does so within the panic boundary of validation, because a state machine has none.
     pub fn mentions(&self) -> Mentions {
         Mentions::of(self.calling_text())
     }

@@ -58,6 +58,7 @@ pub use crate::mail::addresses::ChangeEmail;
 pub use crate::mail::links::{FinishLinkMail, MailInvitation, RequestReset};
 pub use crate::messages::ops::*;
 pub use crate::messages::streams::{AddPiece, FinalText, FinishMessage, StopMessage, TextPiece};
+pub use crate::metadata::WriteMetadata;
 pub use crate::moves::MoveThread;
 pub use crate::on_call::ops::*;
 pub use crate::passkeys::ops::{ChangePasskeys, PasskeyChange};
@@ -80,7 +81,6 @@ pub use crate::suspensions::pauses::RecordProviderVerdict;
 pub use crate::suspensions::theft::ResetStolenSince;
 pub use crate::team::ChangeTeam;
 pub use crate::unread::ops::*;
-pub use crate::vault::WriteVault;
 pub use fire::FireTimer;
 pub use growth::Growth;
 pub use outcome::{Outcome, WrittenMessage};
@@ -112,7 +112,7 @@ pub trait TypedWrite: Into<Action> {
 }
 
 macro_rules! operations {
-    ($($operation:ident $(since $version:literal)? $(rule $rule:ident)? $(effect $effect:ident)?,)*) => {
+    ($($(#[$attribute:meta])* $operation:ident $(since $version:literal)? $(rule $rule:ident)? $(effect $effect:ident)?,)*) => {
         /// An operation without its arguments. The simulator draws each one.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         pub enum OperationKind {
@@ -126,7 +126,7 @@ macro_rules! operations {
         /// A write of any kind: one variant for each type that implements [`Operation`].
         #[derive(Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
         pub enum Action {
-            $(#[doc = concat!("See [`", stringify!($operation), "`].")] $operation($operation),)*
+            $(#[doc = concat!("See [`", stringify!($operation), "`].")] $(#[$attribute])* $operation($operation),)*
         }
 
         // A derived `clone` is inline, so each crate would compile it again, with all operations.
@@ -273,8 +273,8 @@ operations! {
     SetPassword effect follow_own_devices,
     CreateToken rule unpaused_owner effect end_pause_by_session,
     RevokeToken effect end_devices_of_session,
-    OpenConversation effect tell_added_members,
-    AddMember effect tell_added_members,
+    OpenConversation effect notify_added_members,
+    AddMember effect notify_added_members,
     RemoveMember,
     ChangeChannel rule keep_on_call_channel_open,
     ChangeUser rule changeable_user effect own_admin_role,
@@ -323,7 +323,8 @@ operations! {
     FinishLinkMail,
     SetJoinLink,
     UseJoinLink rule free_handle_of_caller effect welcome_caller,
-    WriteVault,
+    #[serde(rename = "WriteVault")] // The fixtures of the releases know it by this name.
+    WriteMetadata,
     ChangeSignIn,
     ChangeFactor effect end_devices_at_reset,
     SignOn rule account_of_visitor effect follow_sign_on,

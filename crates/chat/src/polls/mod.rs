@@ -50,11 +50,11 @@ fn require_poll(id: Timestamp, all: &[Note]) -> Result<Poll, Failure> {
     Ok(notes::poll(all).cloned().ok_or(Refusal::Poll(PollRefusal::NotFound))?)
 }
 
-/// In an open cluster, anybody could vote under another name, and learn that person's vote from the counts.
+/// In a cluster without accounts, anybody could vote under another name, and learn that person's vote from the counts.
 pub(crate) fn check_new(store: &Overlay<'_>, terms: &NewPoll, is_combined: bool) -> Result<(), Failure> {
     require(terms.has_valid_options(), Refusal::Poll(PollRefusal::Options))?;
     require(!is_combined, Refusal::Poll(PollRefusal::Combined))?;
-    require(!terms.is_anonymous || accounts::is_closed(store)?, Refusal::Poll(PollRefusal::ClusterOpen))
+    require(!terms.is_anonymous || accounts::has_accounts(store)?, Refusal::Poll(PollRefusal::ClusterOpen))
 }
 
 /// The caller stores the note.

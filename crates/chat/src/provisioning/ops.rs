@@ -194,7 +194,7 @@ impl Operation for ChangePeople {
     }
 
     fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
-        accounts::require_closed(store)?;
+        accounts::require_accounts(store)?;
         self.changes.first().map(|first| first.account(store, self.source)).transpose()?;
         Ok(ChannelName::accounts())
     }

@@ -39,7 +39,7 @@ impl Listing {
         if is_blank(context.store, user)? {
             resume(context, user, PeopleAct::Enabled)
         } else {
-            AccountNotice::PeopleWait.tell_admins(context.store);
+            AccountNotice::PeopleWait.notify_admins(context.store);
             Ok(())
         }
     }

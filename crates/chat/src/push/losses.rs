@@ -46,7 +46,7 @@ pub(super) fn replace(
     }
 
     for Device { id, subscribed } in lost {
-        AccountNotice::PushesLost(id, subscribed.name).tell(context.store, user);
+        AccountNotice::PushesLost(id, subscribed.name).notify(context.store, user);
     }
     put(context.store, user, remaining);
     Ok(())

@@ -104,7 +104,7 @@ impl Operation for AddDevice {
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
-        accounts::require_closed(store)?;
+        accounts::require_accounts(store)?;
         accounts::require_active(store, user).map(|_| ChannelName::accounts())
     }
 

@@ -64,13 +64,13 @@ pub(crate) fn lacking<'u>(
     Ok(users.iter().filter(is_lacking).collect())
 }
 
-/// Whether there is room for this user and this name. `NAMES_OF_USER_MAX` counts only with `has_shares`.
+/// Whether there is room for this user and this name. `NAMES_OF_USER_MAX` counts only with `has_quotas`.
 pub(crate) fn has_space_for(
     store: &Overlay<'_>,
     message: MessageKey<'_>,
     user: &UserName,
     name: &Emoji,
-    has_shares: bool,
+    has_quotas: bool,
 ) -> Result<bool> {
     let all = stored(store, message)?;
     let is_new = all.iter().all(|(known, _)| known != name);
@@ -78,7 +78,7 @@ pub(crate) fn has_space_for(
         return Ok(false);
     }
 
-    if is_new && has_shares && all.len() >= NAMES_OF_USER_MAX {
+    if is_new && has_quotas && all.len() >= NAMES_OF_USER_MAX {
         let users = user_list(message).users(store, &UserBitmap::default())?;
         if let Some(index) = users.iter().position(|known| known == user) {
             return Ok(all.iter().filter(|(_, bitmap)| bitmap.has(index)).count() < NAMES_OF_USER_MAX);

@@ -30,7 +30,7 @@ pub struct React {
 }
 
 impl React {
-    fn check(&self, store: &Overlay<'_>, user: &UserName, has_shares: bool) -> Result<MessageToChange, Failure> {
+    fn check(&self, store: &Overlay<'_>, user: &UserName, has_quotas: bool) -> Result<MessageToChange, Failure> {
         let message = MessageToChange::find(store, self.id, user)?;
         require(!notes::is_deleted(&message.notes), Refusal::MessageDeleted(self.id))?;
         conversations::require_unarchived(store, &message.block.channel)?;
@@ -38,7 +38,7 @@ impl React {
         if self.refuse_if_unchanged {
             require(reactions::has(store, target, user, name)? != self.on, Refusal::NothingToChange(self.id))?;
         }
-        let has_space = !self.on || reactions::has_space_for(store, target, user, name, has_shares)?;
+        let has_space = !self.on || reactions::has_space_for(store, target, user, name, has_quotas)?;
         require(has_space, Refusal::TooManyReactions(self.id))?;
         Ok(message)
     }
@@ -71,8 +71,8 @@ impl Operation for React {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<ChangedMessage, Failure> {
-        let has_shares = !context.replays(OldRule::NoUserQuotas);
-        let MessageToChange { block, mut notes, .. } = self.check(context.store, context.user, has_shares)?;
+        let has_quotas = !context.replays(OldRule::NoUserQuotas);
+        let MessageToChange { block, mut notes, .. } = self.check(context.store, context.user, has_quotas)?;
         let Self { id, ref name, on, .. } = *self;
         let update = reactions::set(context.store, (&block.channel, id), (context.user, name, on))?;
         let Update { is_changed, has_any } = update.ok_or(Refusal::TooManyReactions(id))?;

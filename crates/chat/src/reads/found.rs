@@ -26,9 +26,9 @@ use crate::channels::titles::Namesakes;
 use crate::directory::{ChannelFacts, FoundChannel, FoundUser, Matches, PersonFacts, References};
 use crate::drafts::DraftPage;
 use crate::emoji::CustomEmoji;
-use crate::files::reads::{FilePlace, FileState};
+use crate::files::reads::{FileLocation, FileState};
 use crate::files::recovery::RecoveryGap;
-use crate::files::seal::PiecePlace;
+use crate::files::seal::ChunkLocation;
 use crate::files::usage::FileUsage;
 use crate::groups::reads::{FoundGroup, Visibility};
 use crate::imports::reads::ImportAnswer;
@@ -48,8 +48,9 @@ use crate::mail::links::LinkMail;
 use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
 use crate::messages::deleted_runs::DeletedRun;
 use crate::messages::{forwards, history};
+use crate::metadata::MetadataRecord;
 use crate::notifications::audience::Audience;
-use crate::notifications::news::News;
+use crate::notifications::undelivered::Undelivered;
 use crate::on_call::reads::{OnCallSetup, TeamView};
 use crate::on_call::{AlertSource, AlertTimer, OnCallTeam, Pager};
 use crate::passkeys::PasskeyState;
@@ -81,7 +82,6 @@ use crate::types::packed::Packed;
 use crate::types::page::Messages;
 use crate::types::polls::PollVote;
 use crate::types::time::Timestamp;
-use crate::vault::VaultRecord;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -144,7 +144,7 @@ found! {
     /// Messages of several channels, in the requested order.
     MessagesAcrossChannels { messages: Vec<Message>, has_more: bool },
     /// Whether callers must authenticate, and the caller's account.
-    Access { is_closed: bool, account: Option<Account> },
+    Access { has_accounts: bool, account: Option<Account> },
     Token(Token) as plain,
     Password(Option<Password>) as plain,
     /// Sorted by name.
@@ -187,22 +187,22 @@ found! {
     PushKey(Option<PushKey>) as plain,
     LinkMails(Vec<(LinkMail, bool)>) as plain,
     Audience(Vec<Audience>) as plain,
-    News(Option<Box<News>>) as plain,
+    News(Option<Box<Undelivered>>) as plain,
     ChannelKey(ChannelKey) as plain,
     /// Wraps a page with the beginning of the next one.
     Hits(Box<Self>, Option<Resume>),
     JoinLink(Option<JoinLink>) as plain,
     Invitee(Invitee) as plain,
-    Vault(Option<VaultRecord>) as plain,
+    Vault(Option<MetadataRecord>) as plain,
     SignIn(Box<SignInState>) as plain,
-    FilePlace(Box<FilePlace>) as plain,
+    FilePlace(Box<FileLocation>) as plain,
     References(Box<References>) as plain,
     Apps(Vec<StoredApp>) as plain,
     JoinTimes(BTreeMap<ChannelName, Timestamp>) as plain,
     Binding(Option<ChannelName>) as plain,
     LateEvents(Vec<LateEvent>) as plain,
     FileUsage(Box<FileUsage>) as plain,
-    Piece(PiecePlace) as plain,
+    Piece(ChunkLocation) as plain,
     Manifests(Vec<Manifest>) as plain,
     SessionStart(Timestamp) as plain,
     Groups(Vec<FoundGroup>) as plain,
@@ -571,16 +571,16 @@ impl WireAnswer for Vec<ListedConversation> {
 }
 
 impl From<Access> for Found {
-    fn from(Access { is_closed, profile }: Access) -> Self {
+    fn from(Access { has_accounts, profile }: Access) -> Self {
         let mut wrapped = Wrapped::default();
-        Self::Access { is_closed, account: profile.map(|profile| wrapped.split_profile(profile)) }.wrap(wrapped)
+        Self::Access { has_accounts, account: profile.map(|profile| wrapped.split_profile(profile)) }.wrap(wrapped)
     }
 }
 
 impl WireAnswer for Access {
     fn decode(found: Found) -> Option<Self> {
-        let (Found::Access { is_closed, account }, mut wrapped) = found.unwrapped() else { return None };
-        Some(Self { is_closed, profile: account.map(|account| wrapped.profile(account)) })
+        let (Found::Access { has_accounts, account }, mut wrapped) = found.unwrapped() else { return None };
+        Some(Self { has_accounts, profile: account.map(|account| wrapped.profile(account)) })
     }
 }
 

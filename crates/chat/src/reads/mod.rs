@@ -34,7 +34,7 @@ pub use crate::emoji::{ReadEmoji, ReadEmojiPicture};
 pub use crate::files::bucket::ReadManifests;
 pub use crate::files::reads::*;
 pub use crate::files::recovery::{ReadRecoveryGap, RecoveryGap};
-pub use crate::files::seal::{PiecePlace, ReadPiece};
+pub use crate::files::seal::{ChunkLocation, ReadFileChunk};
 pub use crate::files::usage::{FileSum, FileUsage, ReadFileBytes, ReadFileUsage};
 pub use crate::groups::reads::*;
 pub use crate::imports::reads::*;
@@ -56,8 +56,9 @@ pub use crate::mail::links::{ReadLanguage, ReadLinkMails};
 pub use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
 pub use crate::messages::deleted_runs::{DeletedRun, ReadDeletedRun};
 pub use crate::messages::reads::*;
+pub use crate::metadata::ReadMetadata;
 pub use crate::notifications::audience::{Audience, GROUPS_MAX, ReadAudience, RecipientGroup};
-pub use crate::notifications::news::{Excerpt, Missed, News, ReadNews};
+pub use crate::notifications::undelivered::{Excerpt, Missed, ReadUndelivered, Undelivered};
 pub use crate::on_call::reads::*;
 pub use crate::passkeys::ReadPasskeys;
 pub use crate::polls::reads::*;
@@ -80,7 +81,6 @@ pub use crate::team::{ReadHasPreviews, ReadMailTextHidden, ReadMemberWebhooks, R
 pub use crate::threads::reads::*;
 pub use crate::timers::ReadTimers;
 pub use crate::unread::reads::*;
-pub use crate::vault::ReadVault;
 pub use conditional::{CHANGED_PAGE_BYTES_MAX, ConditionalPage, PageHash, PageQuery, ReadPageUnlessKnown};
 pub use found::{AttributeLists, Found};
 
@@ -276,23 +276,23 @@ reads! {
     PushKey(ReadPushKey) unsimulated,
     LinkMails(ReadLinkMails) unsimulated,
     Audience(ReadAudience) unsimulated,
-    News(ReadNews) unsimulated,
+    News(ReadUndelivered) unsimulated,
     Writer(CheckWriter) unsimulated,
     FindMessages(FindMessages) unsimulated,
     Memberships(ReadMemberships) unsimulated,
     JoinedPage(ReadJoinedPage) unsimulated,
     JoinLink(ReadJoinLink) unsimulated,
     Invitee(ReadInvitee) unsimulated,
-    Vault(ReadVault) unsimulated,
+    Vault(ReadMetadata) unsimulated,
     SignIn(ReadSignIn) unsimulated,
-    FilePlace(ReadFilePlace) unsimulated,
+    FilePlace(ReadFileLocation) unsimulated,
     References(ReadReferences) unsimulated,
     Apps(ReadApps) unsimulated,
     JoinTimes(ReadJoinTimes) unsimulated,
     Binding(ReadBinding) unsimulated,
     LateEvents(ReadLateEvents) unsimulated,
     FileUsage(ReadFileUsage) unsimulated,
-    Piece(ReadPiece) unsimulated,
+    Piece(ReadFileChunk) unsimulated,
     Manifests(ReadManifests) unsimulated,
     SessionStart(ReadSessionStart) unsimulated,
     Groups(ReadGroups) unsimulated,

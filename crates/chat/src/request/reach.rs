@@ -72,7 +72,7 @@ impl Granted {
 /// The caller of a read, or of a write that reads.
 #[derive(Clone, Copy)]
 pub enum Reader<'a> {
-    /// `None` for a caller without a proof, who sees only public channels. No limited account exists in an open cluster.
+    /// `None` for a caller without a proof, who sees only public channels. No limited account exists in a cluster without accounts.
     User(Option<&'a UserName>),
     /// Sees every conversation, as an export does. The calling code must restrict access.
     Unrestricted,

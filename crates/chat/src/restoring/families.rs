@@ -1,13 +1,13 @@
 //! Replaces the families of access with their newer records.
 
 use crate::accounts::attributes::AccountAttributes;
+use crate::metadata::MetadataName;
 use crate::request::restrictions::Restriction;
 use crate::table::family::{Family, MixedFamily, Restored};
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, decode, encode};
 use crate::timers::Timer;
-use crate::vault::VaultName;
 use std::collections::BTreeSet;
 
 /// The records of these families also change with each use. A change of the access in one of them adds or removes a key,
@@ -97,7 +97,7 @@ fn restored_restriction(key: &[u8], old: Option<&[u8]>, new: Option<&[u8]>) -> R
 }
 
 fn is_secret_or_setting(key: &[u8]) -> Result<bool> {
-    let name: VaultName = decode(key, &encode(&keys::number_of(key)?))?;
+    let name: MetadataName = decode(key, &encode(&keys::number_of(key)?))?;
     Ok(name.is_access())
 }
 

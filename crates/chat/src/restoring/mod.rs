@@ -130,7 +130,7 @@ pub fn migrate_access(store: &mut Overlay<'_>, from: u16, to: u16) -> Result<()>
 }
 
 pub fn has_accounts(kv: &dyn ReadKv) -> Result<bool> {
-    crate::accounts::is_closed(&Overlay::new(kv))
+    crate::accounts::has_accounts(&Overlay::new(kv))
 }
 
 /// The open alerts of the backup that the newer store has resolved.

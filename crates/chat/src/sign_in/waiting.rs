@@ -139,7 +139,7 @@ impl Operation for AwaitConfirmation {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let user = self.account(context.store)?;
         if !end_wait(context.store, &user)? {
-            AccountNotice::PeopleWait.tell_admins(context.store);
+            AccountNotice::PeopleWait.notify_admins(context.store);
         }
 
         let until = Timestamp(context.wall.0.saturating_add(WAIT_US));

@@ -45,7 +45,7 @@ fn begin(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<(), Failu
     confirmations::forget(context.store, user)?;
     suspension::put_pause(context.store, user, context.wall);
     if !on_call::teams_naming(context.store, user)?.is_empty() {
-        AccountNotice::PausedOnCall(user.clone()).tell_admins(context.store);
+        AccountNotice::PausedOnCall(user.clone()).notify_admins(context.store);
     }
     Ok(suspension::settle_own_tokens(context.store, user)?)
 }

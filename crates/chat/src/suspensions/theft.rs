@@ -93,14 +93,14 @@ fn limit_again(context: &mut Context<'_, '_, '_>, user: &UserName, since: Timest
     })
 }
 
-fn tell_admins(store: &mut Overlay<'_>, stolen: &UserName, changes: &ThiefsChanges) {
+fn notify_admins(store: &mut Overlay<'_>, stolen: &UserName, changes: &ThiefsChanges) {
     let names = |actions: &BTreeSet<&str>| Vec::from_iter(actions.iter().map(|&name| name.to_owned()));
     if !changes.grants.is_empty() {
         let actions = names(&changes.grants.values().copied().collect());
-        AccountNotice::TheftUndone(stolen.clone(), actions).tell_admins(store);
+        AccountNotice::TheftUndone(stolen.clone(), actions).notify_admins(store);
     }
     if !changes.to_review.is_empty() {
-        AccountNotice::TheftToReview(stolen.clone(), names(&changes.to_review)).tell_admins(store);
+        AccountNotice::TheftToReview(stolen.clone(), names(&changes.to_review)).notify_admins(store);
     }
 }
 
@@ -159,7 +159,7 @@ impl Operation for ResetStolenSince {
         let spared = [context.user, &UserName::webhook(), &UserName::own_bot()];
         let changes = ThiefsChanges::find(&entries_since(context.store, self.since)?, stolen, &spared);
 
-        tell_admins(context.store, stolen, &changes);
+        notify_admins(context.store, stolen, &changes);
         changes.grants.keys().try_for_each(|grant| take_back(context, grant, self.since))?;
         for user in &changes.accounts {
             if accounts::find(context.store, user)?.is_some() && !suspension::is_removed(context.store, user)? {

@@ -1,6 +1,6 @@
 //! The records that nearly every request looks up, so that an engine can cache them. `keys.rs` has their layout.
 
-/// The first letters of accounts, tokens, channels, and the mark of a closed cluster.
+/// The first letters of accounts, tokens, channels, and the mark of a cluster with accounts.
 const KINDS: &[u8] = b"CDcdlpyz";
 /// A user's reach, a channel's last mention of a group, its further names, its restriction, and its members.
 /// Other keys of the letter `G` have large values.

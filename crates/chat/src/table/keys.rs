@@ -42,7 +42,7 @@
 //! | `S` `j`, job | its lease and progress; `S` `w`, job, user, device is a receiver that waits (`jobs`) |
 //! | `S` `app`, name | an app; `S` `app-progress`, name is its position (`apps`) |
 //! | `S` `app-late`, name, number | an event that the app has failed on (`apps/late.rs`) |
-//! | `S` `v`, number | a record that no user may read (`vault`) |
+//! | `S` `v`, number | a record that no user may read (`metadata`) |
 //! | `S` `d`, user | the user's devices; `S` `k` is the cluster's key for them (`push`) |
 //! | `S` `a`, `i`, `l`, `q`, `r` or `x` | addresses, and mails with a link: `mail/mod.rs` |
 //! | `E` channel, id | the extras of the message: a JSON object |

@@ -62,7 +62,7 @@ pub(crate) enum Fact {
     /// See `reads/period.rs`.
     PostingSpans,
     /// Its name is `REMOVALS`, a zero byte, and the id of a message. See `search/ranked.rs`.
-    MessagePlace,
+    MessageLocation,
     /// Its name comes from `stamps::audit_chunk`.
     AuditChunk,
     /// The accounts that are disabled, or unused and not in the company's directory.
@@ -108,7 +108,7 @@ impl Fact {
             Self::Groups
             | Self::Guests
             | Self::StarredIds
-            | Self::MessagePlace
+            | Self::MessageLocation
             | Self::AuditChunk
             | Self::UnsettledAccounts
             | Self::Listed

@@ -121,7 +121,7 @@ impl Cluster {
         self.ask(Query::By(Caller { user: user(by), proof }, Box::new(query))).is_ok()
     }
 
-    /// A closed cluster with the admin ada, the members bob and eve, and one message in `general`.
+    /// A cluster with accounts with the admin ada, the members bob and eve, and one message in `general`.
     pub(crate) fn team(version: u16) -> Self {
         let mut cluster = Self::of_version(version);
         cluster.signed_in("ada", true, 1);

@@ -91,13 +91,13 @@ pub enum AccountNotice {
 
 impl AccountNotice {
     /// The timer is due at once. So a loss that two operations of one entry notice is told once.
-    pub(crate) fn tell(self, store: &mut Overlay<'_>, user: &UserName) {
+    pub(crate) fn notify(self, store: &mut Overlay<'_>, user: &UserName) {
         Timer { due_at: Timestamp(0), task: Task::Tell(user.clone(), self.into()) }.start(store);
     }
 
     /// The gateway finds the admins, because that reads all accounts.
-    pub(crate) fn tell_admins(self, store: &mut Overlay<'_>) {
-        self.tell(store, &UserName::operator());
+    pub(crate) fn notify_admins(self, store: &mut Overlay<'_>) {
+        self.notify(store, &UserName::operator());
     }
 }
 

@@ -11,7 +11,7 @@ pub struct TokenHash(pub [u8; 32]);
 /// Authenticates the user that a request names. Sent from gateways to nodes: add new variants at the end.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Proof {
-    /// No proof. An open cluster accepts every name.
+    /// No proof. A cluster without accounts accepts every name.
     #[default]
     Claimed,
     Token(TokenHash),

@@ -1,18 +1,18 @@
-//! The manifest of a file whose bytes lie beside the store: its size, and a hash for each piece.
+//! The manifest of a file whose bytes lie beside the store: its size, and a hash for each chunk.
 
 use crate::types::ids::FileId;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// Only the last piece of a file is shorter.
-pub const PIECE_BYTES: u32 = 1 << 20;
+/// Only the last chunk of a file is shorter.
+pub const FILE_CHUNK_BYTES: u32 = 1 << 20;
 
-/// The BLAKE3 hash of a piece.
+/// The BLAKE3 hash of a chunk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct PieceHash([u8; 32]);
+pub struct ChunkHash([u8; 32]);
 
-impl PieceHash {
+impl ChunkHash {
     pub fn of(bytes: &[u8]) -> Self {
         Self(*blake3::hash(bytes).as_bytes())
     }
@@ -50,17 +50,17 @@ impl fmt::Display for CopyName {
     }
 }
 
-/// All that is needed to fetch one piece, and to check it.
+/// All that is needed to fetch one chunk, and to check it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Piece {
+pub struct FileChunk {
     pub copy: CopyName,
     pub number: u32,
-    pub hash: PieceHash,
+    pub hash: ChunkHash,
 }
 
-impl Piece {
+impl FileChunk {
     pub fn matches(&self, bytes: &[u8]) -> bool {
-        PieceHash::of(bytes) == self.hash
+        ChunkHash::of(bytes) == self.hash
     }
 }
 
@@ -68,19 +68,19 @@ impl Piece {
 pub struct Manifest {
     pub id: FileId,
     pub bytes: u32,
-    pub hashes: Vec<PieceHash>,
+    pub hashes: Vec<ChunkHash>,
     /// How often the file has moved to a bucket.
     pub generation: u32,
 }
 
 impl Manifest {
     pub fn of(id: FileId, content: &[u8]) -> Self {
-        let hashes = content.chunks(PIECE_BYTES as usize).map(PieceHash::of).collect();
+        let hashes = content.chunks(FILE_CHUNK_BYTES as usize).map(ChunkHash::of).collect();
         Self { id, bytes: u32::try_from(content.len()).unwrap_or(u32::MAX), hashes, generation: 0 }
     }
 
     pub fn is_well_formed(&self) -> bool {
-        self.bytes > 0 && self.hashes.len() == self.bytes.div_ceil(PIECE_BYTES) as usize
+        self.bytes > 0 && self.hashes.len() == self.bytes.div_ceil(FILE_CHUNK_BYTES) as usize
     }
 
     pub fn name(&self) -> CopyName {
@@ -93,8 +93,8 @@ impl Manifest {
         CopyName { id: self.id, digest, generation: self.generation }
     }
 
-    pub fn pieces(&self) -> impl Iterator<Item = Piece> + '_ {
+    pub fn chunks(&self) -> impl Iterator<Item = FileChunk> + '_ {
         let copy = self.name();
-        (0..).zip(&self.hashes).map(move |(number, hash)| Piece { copy, number, hash: *hash })
+        (0..).zip(&self.hashes).map(move |(number, hash)| FileChunk { copy, number, hash: *hash })
     }
 }

@@ -8,7 +8,7 @@ use crate::types::sign_in::SignInRefusal;
 use crate::types::tagged::tagged;
 use serde::{Deserialize, Serialize};
 
-/// Finds the passkeys of an account. Gateways seal it into WebAuthn's user handle.
+/// Finds the passkeys of an account. Gateways encrypt it into WebAuthn's user handle.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct PasskeyOwner(pub [u8; 32]);
 

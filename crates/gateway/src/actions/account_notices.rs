@@ -9,7 +9,7 @@ use lockstep_parse::literal::literal;
 use lockstep_protocol::operation::OperationError;
 
 /// A notice for the operator goes to all admins.
-pub async fn tell(
+pub async fn notify(
     api: &ClientApi,
     user: &UserName,
     notice: &AccountNotice,
@@ -17,13 +17,13 @@ pub async fn tell(
 ) -> Result<(), ServiceError> {
     let receivers = if *user == UserName::operator() { api.service.admins().await? } else { vec![user.clone()] };
     for receiver in &receivers {
-        tell_person(api, receiver, notice, now).await?;
+        notify_person(api, receiver, notice, now).await?;
     }
     Ok(())
 }
 
 /// Each gateway may do this, so each notice has one key. A notice without an id of its own has the minute in it.
-async fn tell_person(
+async fn notify_person(
     api: &ClientApi,
     user: &UserName,
     notice: &AccountNotice,
@@ -38,7 +38,7 @@ async fn tell_person(
 
     let (occasion, text) = compose(notice, language_of(api, user).await, &api.url, now);
     let text = Text::cut(&text).map_err(|_| ServiceError::Internal("a notice is no text"))?;
-    match api.service.tell_once(user, &occasion, text).await {
+    match api.service.notify_once(user, &occasion, text).await {
         // The person has left, or another gateway has told them in another language.
         Err(ServiceError::Operation(OperationError::Refused(_) | OperationError::KeyReused)) => Ok(()),
         told => told,

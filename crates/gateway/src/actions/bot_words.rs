@@ -6,8 +6,8 @@ use lockstep_chat::{
     ChannelName, Destination, Invalid, ReadLanguage, ReturnScheduled, Scheduled, Text, Unsent, UserName, slack,
 };
 
-/// The code of a series whose next turn the gateway cannot compute.
-pub(super) const NO_NEXT_TURN: &str = "time_zone_unknown";
+/// The code of a series whose next occurrence the gateway cannot compute.
+pub(super) const NO_NEXT_OCCURRENCE: &str = "time_zone_unknown";
 /// The code of a message that a restore has held back.
 const RESTORED: &str = "restored";
 /// The whole text waits under Drafts.
@@ -76,7 +76,7 @@ fn cause(language: &Language, unsent: &Unsent) -> String {
         "unauthenticated" => language.text("your access had ended", &[]),
         "channel_archived" => language.text("the channel was archived", &[]),
         "channel_read_only" => language.text("the channel is read-only", &[]),
-        NO_NEXT_TURN => language.text("its time zone is unknown", &[]),
+        NO_NEXT_OCCURRENCE => language.text("its time zone is unknown", &[]),
         RESTORED => language.text("the server was restored from a backup", &[]),
         _ => unsent.detail.clone(),
     }

@@ -6,8 +6,8 @@ use super::passwords::stored;
 use crate::auth::passwords::Verdict;
 use crate::endpoint::Context;
 use crate::error::ApiError;
+use crate::maintenance::directory::Directory;
 use crate::provisioning::ldap::{self, SyncError};
-use crate::upkeep::directory::Directory;
 use lockstep_chat::{Label, Listing, ReadAddressOwner, ReadListings, Source, UserName};
 use lockstep_parse::names;
 
@@ -18,7 +18,7 @@ pub async fn resolve_login(context: &Context<'_>, typed: &str) -> Result<UserNam
     let typed = match names::handle(typed) {
         Ok(handle) => handle,
         // A login of LDAP may have any letters.
-        Err(_) if service.read_vault::<Directory>().await?.ldap.is_some() => {
+        Err(_) if service.read_metadata::<Directory>().await?.ldap.is_some() => {
             let login = Label::new(typed.trim()).map_err(|_| ApiError::WrongPassword)?;
             return with_login(context, login.as_str()).await?.ok_or(ApiError::WrongPassword);
         }
@@ -51,7 +51,7 @@ pub async fn listing(context: &Context<'_>, user: &UserName) -> Result<Option<Li
 /// The account whose password of LDAP this is. For a new colleague, `user` is only the login. `None` without LDAP.
 pub async fn check(context: &Context<'_>, user: &UserName, typed: &str) -> Result<Option<UserName>, ApiError> {
     let service = context.api.service.clone();
-    let Some(settings) = service.read_vault::<Directory>().await?.ldap else { return Ok(None) };
+    let Some(settings) = service.read_metadata::<Directory>().await?.ldap else { return Ok(None) };
     let login = listing(context, user).await?.map_or_else(|| user.to_string(), |listing| listing.person.login);
     let password = typed.to_owned();
     let ask = async move { ldap::sign_in(&service, &settings.server, &login, &password).await.map_err(failed) };

@@ -5,12 +5,12 @@ use crate::error::ApiError;
 use crate::state::ClientApi;
 use lockstep_chat::{AgentRefusal, MessagePage, Page, Proof, ReadReplies, Refusal};
 
-/// In an open cluster anybody can claim to be the author, so edits and deletions without a proof need the setting
+/// In a cluster without accounts anybody can claim to be the author, so edits and deletions without a proof need the setting
 /// `channels.edit`.
 pub async fn may_edit(api: &ClientApi, proof: Proof) -> Result<(), ApiError> {
     let is_allowed = proof != Proof::Claimed || api.rules.edits;
-    // In a closed cluster, the primary refuses a caller without a proof. That error tells the caller to sign in.
-    if is_allowed || api.service.refresh_is_closed().await { Ok(()) } else { Err(ApiError::EditsOff) }
+    // In a cluster with accounts, the primary refuses a caller without a proof. That error tells the caller to sign in.
+    if is_allowed || api.service.refresh_has_accounts().await { Ok(()) } else { Err(ApiError::EditsOff) }
 }
 
 /// The first replies that have refused a post, the oldest first. `None` for another error, and if they cannot be read.

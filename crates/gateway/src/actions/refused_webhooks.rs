@@ -20,19 +20,19 @@ pub enum Cause {
 }
 
 /// Each admin gets one message a day for a webhook, from all gateways together. After a failure, the next hour tries again.
-pub async fn tell_admins(api: &ClientApi, webhook: &Token, channel: &ChannelName, cause: Cause) {
-    if !api.service.is_closed() || api.webhook_notice_quotas.admit(webhook.id).is_err() {
+pub async fn notify_admins(api: &ClientApi, webhook: &Token, channel: &ChannelName, cause: Cause) {
+    if !api.service.has_accounts() || api.webhook_notice_quotas.admit(webhook.id).is_err() {
         return;
     }
 
     for admin in api.service.admins().await.unwrap_or_default() {
-        if let Err(failure) = tell(api, &admin, webhook, channel, cause).await {
+        if let Err(failure) = notify(api, &admin, webhook, channel, cause).await {
             log::debug!("webhook {}: {admin} is not told of its refusal: {failure:?}", webhook.id);
         }
     }
 }
 
-async fn tell(
+async fn notify(
     api: &ClientApi,
     admin: &UserName,
     webhook: &Token,
@@ -61,5 +61,5 @@ async fn tell(
 
     let text = Text::cut(&format!("{words} {}/admin/webhooks", api.url));
     let text = text.map_err(|_| ServiceError::Internal("the notice of a refused webhook is no text"))?;
-    api.service.tell_once(admin, &format!("refused-{}-{}", webhook.id, now().0 / DAY_US), text).await
+    api.service.notify_once(admin, &format!("refused-{}-{}", webhook.id, now().0 / DAY_US), text).await
 }

@@ -100,7 +100,7 @@ async fn try_to_send(api: &ClientApi, user: &UserName, id: ScheduledId, now: Tim
     let repeat = scheduled.destination.repeat();
     let next = repeat.and_then(|repeat| repeats::next(repeat, now));
     let unsent = if repeat.is_some() && next.is_none() {
-        Unsent { code: bot_words::NO_NEXT_TURN.into(), detail: "its time zone is unknown".into() }
+        Unsent { code: bot_words::NO_NEXT_OCCURRENCE.into(), detail: "its time zone is unknown".into() }
     } else {
         let Err(failure) = send(api, user, &scheduled, next).await else { return Ok(()) };
         lasting_cause(&failure).ok_or(failure)?

@@ -61,7 +61,7 @@ impl MailKeys {
     }
 
     /// Signs the content, which stays readable.
-    pub fn seal(&self, purpose: &str, content: impl Serialize) -> String {
+    pub fn encrypt(&self, purpose: &str, content: impl Serialize) -> String {
         let content = postcard::to_vec(&content).unwrap_or_default();
         BASE64.encode(&[self.signature(purpose, &content).as_bytes(), &content[..]].concat())
     }
@@ -74,7 +74,7 @@ impl MailKeys {
     }
 
     pub fn confirmation_code(&self, user: &UserName, address: &EmailAddress, at: Timestamp) -> String {
-        self.seal("confirm", (user, address, at))
+        self.encrypt("confirm", (user, address, at))
     }
 
     /// The address of a code for this user that is at most a day old.
@@ -85,7 +85,7 @@ impl MailKeys {
 
     /// It never ends, because people also unsubscribe through an old mail.
     pub fn unsubscribe_code(&self, user: &UserName) -> String {
-        self.seal("unsubscribe", user)
+        self.encrypt("unsubscribe", user)
     }
 
     pub fn unsubscriber(&self, code: &str) -> Option<UserName> {

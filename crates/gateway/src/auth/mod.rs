@@ -6,6 +6,6 @@ pub mod mail_keys;
 pub mod origins;
 pub mod passwords;
 pub mod proxies;
-pub mod seals;
 pub mod secrets;
 pub mod tickets;
+pub mod token_cipher;

@@ -12,7 +12,7 @@ use crate::limits::table::PASSWORD_HASHES_MAX;
 use argon2::{Argon2, PasswordHash, PasswordHasher, PasswordVerifier};
 use icu_normalizer::{ComposingNormalizerBorrowed, DecomposingNormalizerBorrowed};
 use lockstep_chat::{Invalid, Password, UserName};
-use lockstep_protocol::walls::{Wall, lock};
+use lockstep_protocol::panic_boundaries::{PanicBoundary, lock};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
@@ -121,7 +121,7 @@ impl Passwords {
         let task = actix_rt::spawn(async move {
             let _turn = passwords.remote_queues[queue_of(login.address)].acquire().await;
             passwords.refuse_during_pause(&login)?;
-            let found = Wall::Request.around(pin!(ask)).await??;
+            let found = PanicBoundary::Request.around(pin!(ask)).await??;
             Ok((passwords.count(&login, found.is_some(), ("an unknown user", address)), found))
         });
         task.await.map_err(|_| FAILED)?
@@ -168,7 +168,7 @@ impl Passwords {
             let computed = async {
                 let _permit = queues[queue].acquire().await;
                 let permit = threads.acquire_owned().await.ok()?;
-                tokio::task::spawn_blocking(move || (Wall::Request.catch(work), permit).0).await.ok()?.ok()
+                tokio::task::spawn_blocking(move || (PanicBoundary::Request.catch(work), permit).0).await.ok()?.ok()
             };
             tokio::select! {
                 () = sender.closed() => {}

@@ -29,7 +29,7 @@ impl Proxies {
         self.sign_in.is_empty() && self.forwarding.is_empty()
     }
 
-    /// Whether a sign-in proxy sent the request. Its user names count as a proof only in a closed cluster.
+    /// Whether a sign-in proxy sent the request. Its user names count as a proof only in a cluster with accounts.
     pub fn signs_in(&self, request: &HttpRequest) -> bool {
         peer(request).is_some_and(|peer| contains(&self.sign_in, peer))
     }

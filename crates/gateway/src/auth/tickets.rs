@@ -9,7 +9,7 @@ use data_encoding::HEXLOWER_PERMISSIVE as HEX;
 use lockstep_chat::Caller;
 use lockstep_net::Secrets;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::walls::lock;
+use lockstep_protocol::panic_boundaries::lock;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;

@@ -2,13 +2,13 @@
 
 use super::EmptyBefore;
 use crate::error::ServiceError;
+use crate::maintenance::findings::KnownFindings;
+use crate::maintenance::findings::record::OldProblems;
+use crate::maintenance::risks::RiskFacts;
+use crate::maintenance::rotation::Rotation;
 use crate::service::ClientService;
 use crate::service::audit::Filter;
-use crate::service::vault::Vaulted;
-use crate::upkeep::findings::KnownFindings;
-use crate::upkeep::findings::record::OldProblems;
-use crate::upkeep::risks::RiskFacts;
-use crate::upkeep::rotation::Rotation;
+use crate::service::metadata::ClusterMetadata;
 use lockstep_chat::{
     Account, By, ChangePeople, Listing, PersonChange, ReadAccessDigest, ReadAdditions, ReadDeletedChannels,
     ReadLacksAccounts, ReadListings, ReadMemberWebhooks, ReadNamesakes, ReadPauses, ReadProviderUsers, ReadSuspensions,
@@ -142,8 +142,8 @@ impl ClientService {
     }
 
     /// `None` in version 13, which lacks the record.
-    pub async fn read_vault_since_14<T: Vaulted>(&self) -> Result<Option<T>, ServiceError> {
-        match self.read_vault().await {
+    pub async fn read_metadata_since_14<T: ClusterMetadata>(&self) -> Result<Option<T>, ServiceError> {
+        match self.read_metadata().await {
             Err(ServiceError::Operation(OperationError::UpgradeUnfinished)) => Ok(None),
             result => result.map(Some),
         }
@@ -151,7 +151,7 @@ impl ClientService {
 
     /// `None` in version 13, whose programs cannot replace the cluster's secret.
     pub async fn read_rotation(&self) -> Result<Option<Rotation>, ServiceError> {
-        self.read_vault_since_14().await
+        self.read_metadata_since_14().await
     }
 
     /// Keeps problems and risks in the two records that the programs of version 13 read and write.
@@ -159,7 +159,7 @@ impl ClientService {
         &self,
         change: impl Fn(&mut KnownFindings) -> R,
     ) -> Result<R, ServiceError> {
-        let risks = self.read_vault::<RiskFacts>().await?.known;
+        let risks = self.read_metadata::<RiskFacts>().await?.known;
         let change_problems = |problems: &mut OldProblems| {
             let mut findings = KnownFindings::from_old(problems.clone(), &risks);
             let before = findings.clone().into_old().1;
@@ -168,14 +168,14 @@ impl ClientService {
             (*problems, after) = findings.into_old();
             (result, before, after)
         };
-        let (result, before, after) = self.change_vault(change_problems).await?;
+        let (result, before, after) = self.change_metadata(change_problems).await?;
 
         // Another gateway may have changed other risks in the meantime.
         let change_risks = |RiskFacts { known, .. }: &mut RiskFacts| {
             known.retain(|id, _| after.contains_key(id) || !before.contains_key(id));
             known.extend(after.clone().into_iter().filter(|(id, risk)| before.get(id) != Some(risk)));
         };
-        self.change_vault(change_risks).await?;
+        self.change_metadata(change_risks).await?;
         Ok(result)
     }
 }

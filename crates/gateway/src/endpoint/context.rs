@@ -75,7 +75,7 @@ impl<'a> Context<'a> {
         self.read_raw(self.caller.attach_if_authenticated(read)?).await
     }
 
-    /// Like `read`, for the caller's own data. An open cluster then believes a claimed name.
+    /// Like `read`, for the caller's own data. A cluster without accounts then believes a claimed name.
     pub async fn read_own<R: TypedRead>(&self, read: R) -> Result<R::Answer, ApiError> {
         let read: By<R> = self.caller.asks_as(&self.me()?, read);
         self.read_raw(read).await

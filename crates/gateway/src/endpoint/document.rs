@@ -119,7 +119,7 @@ fn rights_name(rights: Rights) -> &'static str {
     }
 }
 
-/// An open cluster also takes a request without any proof. The document leaves that out, so that tools ask for a token.
+/// A cluster without accounts also takes a request without any proof. The document leaves that out, so that tools ask for a token.
 fn securities(rights: Rights) -> Vec<SecurityRequirement> {
     let names: &[&str] = if rights == Rights::Everybody { &[] } else { &["token", "name"] };
     names.iter().map(|name| SecurityRequirement::new(*name, [""; 0])).collect()

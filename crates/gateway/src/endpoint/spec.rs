@@ -7,7 +7,7 @@ use actix_web::http::{Method, StatusCode};
 const PAGE_BYTES: u32 = 1 << 20;
 pub const MESSAGE_BYTES: u32 = 256 << 10;
 
-/// The callers that a closed cluster lets in. The primary enforces this, and `tests/cluster/features/rights.rs` compares the two.
+/// The callers that a cluster with accounts lets in. The primary enforces this, and `tests/cluster/features/rights.rs` compares the two.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rights {
     /// No token is needed. An endpoint that writes gets no caller, and checks a password or a secret itself.

@@ -11,7 +11,7 @@ use actix_web::{HttpResponse, ResponseError};
 use lockstep_chat::{CallRefusal, Invalid, OnCallRefusal, PasskeyRefusal, PeopleRefusal, Refusal, SignInRefusal};
 use lockstep_parse::encodings::Undecodable;
 use lockstep_protocol::operation::{IdempotencyKey, OperationError};
-use lockstep_protocol::walls::Panicked;
+use lockstep_protocol::panic_boundaries::Panicked;
 use serde::Serialize;
 use serde_json::value::RawValue;
 use std::borrow::Cow;
@@ -79,7 +79,7 @@ pub enum ApiError {
     UnsupportedMediaType(&'static str),
     /// A page of another website sent the request.
     ForeignOrigin,
-    /// A browser reached an open cluster under a host name that the settings do not know.
+    /// A browser reached a cluster without accounts under a host name that the settings do not know.
     ForeignHost,
     /// A client on another machine reached a cluster without accounts.
     AccountsNeeded,

@@ -118,7 +118,7 @@ impl Fanout {
     }
 
     /// Wakes all streams, and lets them read every event before `end`.
-    pub(super) fn tell_all(&mut self, end: u64) {
+    pub(super) fn notify_all(&mut self, end: u64) {
         for stream in &mut self.streams {
             stream.due.clear();
             stream.add_due(0..end);

@@ -6,13 +6,13 @@ use crate::json::channels::ChannelJson;
 use crate::json::messages::MessageJson;
 use crate::json::plain_json::{self, PlainStr};
 use crate::json::{Id, Instant};
-use crate::signals::{AgentStatus, Notice, StatusPlace};
+use crate::signals::{AgentStatus, Notice, StatusLocation};
 use bytes::Bytes;
 use bytestring::ByteString;
 use lockstep_chat::{ChannelName, Label, Note, Profile, thread_of};
 use lockstep_protocol::feed::{Change, FeedEvent, Subject};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::walls::{self, Panicked, Wall};
+use lockstep_protocol::panic_boundaries::{self, PanicBoundary, Panicked};
 use serde::Serialize;
 use serde_json::json;
 use std::ops::Not;
@@ -149,7 +149,7 @@ impl Frame {
             let item = StreamItem::Reset(feed_event.id);
             Encoded { json: item.message(), stream: item.server_sent() }
         };
-        written.get_or_init(|| Wall::Stream.catch(|| Encoded::of(feed_event)).unwrap_or_else(reset))
+        written.get_or_init(|| PanicBoundary::Stream.catch(|| Encoded::of(feed_event)).unwrap_or_else(reset))
     }
 
     /// The approximate memory use.
@@ -170,7 +170,7 @@ fn bytes_of(subject: &Subject) -> usize {
 
 impl Encoded {
     fn of(feed_event: &FeedEvent) -> Self {
-        walls::plant("event", feed_event);
+        panic_boundaries::plant("event", feed_event);
 
         let (message, channel) = match &feed_event.subject {
             Subject::Message(message, notes) => (Some(MessageJson::in_event(message, notes)), None),
@@ -256,7 +256,7 @@ impl StreamItem {
                     .into()
             }
             Self::Signal(Notice::Status { status, lasts }) => {
-                let AgentStatus { place: StatusPlace { channel, thread, user }, text, prompts } = &**status;
+                let AgentStatus { place: StatusLocation { channel, thread, user }, text, prompts } = &**status;
                 let json = json!({
                     "type": "agent_status", "user": user, "conversation": channel, "thread": thread.map(Id),
                     "status": text, "prompts": prompts, "seconds": lasts.as_secs(),

@@ -1,7 +1,7 @@
 //! The people whom a guest knows. The guests of one large channel know the same thousands, so their streams share one list.
 
 use lockstep_chat::UserName;
-use lockstep_protocol::walls::lock_cache;
+use lockstep_protocol::panic_boundaries::lock_cache;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::hash::BuildHasher;
 use std::sync::{Arc, Mutex, Weak};

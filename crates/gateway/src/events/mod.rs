@@ -37,7 +37,7 @@ use lockstep_chat::{PersonalList, Proof, ReadAccess, ReadVisibility, TypedRead, 
 use lockstep_protocol::feed::{Buffer, BufferLimits, Change, Consumer, Feed, Follower, Heard, Position};
 use lockstep_protocol::ids::{Index, Millis, ViewNumber};
 use lockstep_protocol::operation::{Answer, OperationError};
-use lockstep_protocol::walls::lock;
+use lockstep_protocol::panic_boundaries::lock;
 use scope::{Joined, Scope};
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::SeqCst};
@@ -70,7 +70,7 @@ pub(crate) struct Shared {
     service: ClientService,
     state: Mutex<State>,
     /// Changes with each answer of the feed. Only streams without a place in the buffer wait for it.
-    news: watch::Sender<()>,
+    updates: watch::Sender<()>,
     /// The last entry that has changed somebody's rings.
     rings_changed: watch::Sender<Index>,
     is_stopping: AtomicBool,
@@ -114,7 +114,7 @@ impl Events {
             gateway,
             service,
             state: Mutex::new(state),
-            news: watch::Sender::default(),
+            updates: watch::Sender::default(),
             rings_changed: watch::Sender::default(),
             is_stopping: AtomicBool::new(false),
             stopped: Notify::new(),
@@ -151,7 +151,7 @@ impl Events {
         budget: &Budget,
     ) -> Result<Subscription, ApiError> {
         let slot = StreamSlot::take(&self.0, &caller)?;
-        let mut news = self.0.news.subscribe();
+        let mut updates = self.0.updates.subscribe();
         let deadline = (Instant::now() + START_TIMEOUT).into();
         loop {
             let through = self.0.state().buffer.through();
@@ -161,9 +161,9 @@ impl Events {
                 let checked = through.index.max(joined.as_of());
                 let scope = Scope::new(wanted, joined);
                 let follower = Follower::after(after.unwrap_or(through));
-                return Ok(Subscription::new(slot, (follower, checked), (caller, scope), news, budget.claim(0)));
+                return Ok(Subscription::new(slot, (follower, checked), (caller, scope), updates, budget.claim(0)));
             }
-            if !matches!(timeout_at(deadline, news.changed()).await, Ok(Ok(()))) {
+            if !matches!(timeout_at(deadline, updates.changed()).await, Ok(Ok(()))) {
                 return Err(operation_error(OperationError::NotPrimary { view: ViewNumber(0), primary: None }));
             }
         }
@@ -178,7 +178,7 @@ impl Events {
     pub fn stop(&self) {
         self.0.is_stopping.store(true, SeqCst);
         self.0.stopped.notify_waiters();
-        self.0.state().fanout.tell_all(u64::MAX);
+        self.0.state().fanout.notify_all(u64::MAX);
     }
 
     /// Returns after `stop`. Web sockets without a subscription learn of the stop in this way.
@@ -223,11 +223,11 @@ impl Shared {
         entry: Index,
         is_session_only: bool,
     ) -> oneshot::Receiver<Option<Joined>> {
-        let (mut tell, checked) = oneshot::channel();
+        let (mut notify, checked) = oneshot::channel();
         actix_rt::spawn(async move {
             tokio::select! {
-                () = tell.closed() => {}
-                joined = self.check(&caller, entry, is_session_only) => drop(tell.send(joined)),
+                () = notify.closed() => {}
+                joined = self.check(&caller, entry, is_session_only) => drop(notify.send(joined)),
             }
         });
         checked
@@ -285,12 +285,12 @@ impl Shared {
 
     /// Reads events for one client. The task frees its place also if the client stops reading.
     fn fetch(self: Arc<Self>, consumer: Consumer, after: Position) -> impl Future<Output = Option<Feed>> {
-        let (tell, fetched) = oneshot::channel();
+        let (notify, fetched) = oneshot::channel();
         actix_rt::spawn(async move {
-            let _turn = self.service.turns.of_fetch(&consumer).await;
+            let _turn = self.service.fair_queues.of_fetch(&consumer).await;
             let _place = self.fetches.acquire().await;
-            if !tell.is_closed() {
-                let _ = tell.send(self.read_feed(consumer, Some(after), Duration::ZERO).await); // The client may have gone.
+            if !notify.is_closed() {
+                let _ = notify.send(self.read_feed(consumer, Some(after), Duration::ZERO).await); // The client may have gone.
             }
         });
         async move { fetched.await.ok()? }
@@ -310,7 +310,7 @@ impl Shared {
             let wants = self.state().buffer.next_request();
             let feed = self.read_feed(Consumer::Gateway, wants, FEED_WAIT).await;
             let heard = feed.map(|feed| self.hear(feed));
-            self.news.send_replace(());
+            self.updates.send_replace(());
             match heard {
                 Some(Heard::More) => pause = sleep_and_adapt(pause).await,
                 Some(Heard::Nothing) => {}
@@ -348,7 +348,7 @@ impl Shared {
         }
         fanout.forget(|sequence| buffer.has_evicted(sequence));
         if buffer.has_evicted(old_end) {
-            fanout.tell_all(buffer.end());
+            fanout.notify_all(buffer.end());
         }
         edits.apply(buffer, old_end);
         state.buffer.trim(now);

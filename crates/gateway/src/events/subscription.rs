@@ -21,7 +21,7 @@ use leavers::Leavers;
 use lockstep_chat::{AccountChange, ChannelName, UserName};
 use lockstep_protocol::feed::{Change, Feed, FeedEvent, Follower, Position, Step};
 use lockstep_protocol::ids::Index;
-use lockstep_protocol::walls;
+use lockstep_protocol::panic_boundaries;
 use settings::Presence;
 use std::pin::Pin;
 use std::sync::atomic::Ordering::SeqCst;
@@ -92,7 +92,7 @@ pub struct Subscription {
     /// The fetch lacks a channel that the client has named since.
     is_fetch_outdated: bool,
     access_end: AccessEnd,
-    news: watch::Receiver<()>,
+    updates: watch::Receiver<()>,
     is_idle: bool,
     paused_until: Option<Instant>,
     /// Putting off a timer is one atomic write. Letting it fire in vain would wake the task.
@@ -120,7 +120,7 @@ impl Subscription {
         slot: StreamSlot,
         (follower, checked_through): (Follower, Index),
         (caller, scope): (Caller<'static>, Scope),
-        news: watch::Receiver<()>,
+        updates: watch::Receiver<()>,
         claim: Claim,
     ) -> Self {
         Self {
@@ -138,7 +138,7 @@ impl Subscription {
             allowed: None,
             fetch: None,
             is_fetch_outdated: false,
-            news,
+            updates,
             is_idle: false,
             paused_until: None,
             keep_alive: Box::pin(sleep(QUIET_MAX)),
@@ -166,7 +166,7 @@ impl Subscription {
             let notice = tokio::select! {
                 biased;
                 () = self.slot.bell.notified() => None,
-                Ok(()) = self.news.changed(), if self.follower.place().is_none() || self.unchecked_start.is_some() => None,
+                Ok(()) = self.updates.changed(), if self.follower.place().is_none() || self.unchecked_start.is_some() => None,
                 () = &mut self.keep_alive => None,
                 Some(Some(notice)) = signal => Some(notice),
             };
@@ -219,7 +219,7 @@ impl Subscription {
             self.claim.set(0);
         }
         self.next_of_feed(items).await;
-        walls::plant("stream", &self.caller.user);
+        panic_boundaries::plant("stream", &self.caller.user);
 
         if self.access_end.has_come() {
             *items = vec![StreamItem::SignedOut];
@@ -237,7 +237,7 @@ impl Subscription {
             if let Some(until) = self.paused_until.filter(|until| Instant::now() < *until) {
                 sleep_until(until.into()).await;
             }
-            self.news.mark_unchanged();
+            self.updates.mark_unchanged();
             if self.access_end.has_come() {
                 return;
             }

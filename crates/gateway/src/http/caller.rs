@@ -57,7 +57,7 @@ pub async fn of<'a>(api: &ClientApi, request: &'a HttpRequest) -> Result<Caller<
     let named = single(headers, USER_HEADER)?;
     let is_listed = api.origins.is_listed_website(headers);
     let is_by_proxy =
-        named.is_some() && !is_listed && api.proxies.signs_in(request) && Box::pin(service.learn_closed()).await;
+        named.is_some() && !is_listed && api.proxies.signs_in(request) && Box::pin(service.learn_of_accounts()).await;
     // A browser may still have the cookie of an earlier sign-in. The name from the proxy takes precedence.
     let token = token(api, headers).filter(|(_, is_from_cookie)| !(is_by_proxy && *is_from_cookie));
     let Some((hash, needs_origin_check)) = token else {
@@ -124,7 +124,7 @@ pub fn client_key(api: &ClientApi, request: &HttpRequest) -> ClientKey {
 /// The client of a request whose token does not count.
 pub fn address_key(api: &ClientApi, request: &HttpRequest) -> ClientKey {
     let network = api.proxies.client(request).map(subscriber);
-    ClientKey::Address { network, is_cluster_closed: api.service.is_closed() }
+    ClientKey::Address { network, is_cluster_closed: api.service.has_accounts() }
 }
 
 fn named_by_proxy(api: &ClientApi, request: &HttpRequest) -> Option<ClientKey> {

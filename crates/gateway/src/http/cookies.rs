@@ -1,4 +1,4 @@
-//! The cookies of a browser: its token, or in an open cluster its user's name.
+//! The cookies of a browser: its token, or in a cluster without accounts its user's name.
 //!
 //! With HTTPS, the token's cookie has the prefix `__Host-`, so that a neighbouring subdomain cannot set it.
 //!

@@ -8,7 +8,7 @@ use crate::http::posted::not_parts;
 use bytes::{Bytes, BytesMut};
 use futures_util::{FutureExt, stream};
 use lockstep_chat::Invalid;
-use lockstep_protocol::walls::lock;
+use lockstep_protocol::panic_boundaries::lock;
 use multer::{Field, Multipart};
 use std::pin::pin;
 use std::sync::{Arc, Mutex};

@@ -1,8 +1,8 @@
-//! The host names at which a gateway answers browsers: former names, and those of an open cluster.
+//! The host names at which a gateway answers browsers: former names, and those of a cluster without accounts.
 //!
 //! A website can point its own name at 127.0.0.1 or at an address of the intranet (DNS rebinding). The browser then
 //! takes the gateway for a part of that website. The header `Host` still has the website's name, so the gateway refuses
-//! it. A closed cluster needs no such check, because the website has no token.
+//! it. A cluster with accounts needs no such check, because the website has no token.
 
 use crate::auth::origins::FETCH_SITE;
 use crate::error::ApiError;
@@ -35,15 +35,15 @@ pub fn leave_former_name(api: &ClientApi, request: &HttpRequest) -> Option<HttpR
     (is_former && wants_html(request.headers())).then(redirect)
 }
 
-/// Refuses a browser's request to an open cluster, if the settings do not know its host.
+/// Refuses a browser's request to a cluster without accounts, if the settings do not know its host.
 pub async fn check(api: &ClientApi, request: &HttpRequest, is_socket: bool) -> Result<(), ApiError> {
     let headers = request.headers();
-    if api.service.is_closed() || !is_from_browser(headers, is_socket) {
+    if api.service.has_accounts() || !is_from_browser(headers, is_socket) {
         return Ok(());
     }
     let is_machine = |name: &str| api.machine_url.as_deref().and_then(public_name).is_some_and(|own| own == name);
     let is_foreign = asked_name(headers).is_some_and(|name| !api.origins.has_host(&name) && !is_machine(&name));
-    if is_foreign && !Box::pin(api.service.learn_closed()).await { Err(ApiError::ForeignHost) } else { Ok(()) }
+    if is_foreign && !Box::pin(api.service.learn_of_accounts()).await { Err(ApiError::ForeignHost) } else { Ok(()) }
 }
 
 /// Over plain HTTP, only `User-Agent` marks a page's read of its own origin. The web socket libraries of some programs

@@ -13,8 +13,8 @@ use actix_web::{FromRequest, HttpMessage, HttpRequest, HttpResponse, dev, web};
 use bytes::Bytes;
 use futures_util::StreamExt;
 use futures_util::stream::LocalBoxStream;
-use lockstep_chat::PIECE_BYTES;
-use lockstep_protocol::walls::{self, Panicked, Wall};
+use lockstep_chat::FILE_CHUNK_BYTES;
+use lockstep_protocol::panic_boundaries::{self, PanicBoundary, Panicked};
 use std::pin::Pin;
 use std::task::{Context, Poll, ready};
 
@@ -86,7 +86,7 @@ pub fn response(
         return Ok(response);
     }
     if matches!(size, BodySize::Sized(bytes) if bytes <= FREE_BYTES as u64) {
-        // A small file is never refused, but its stream needs the wall.
+        // A small file is never refused, but its stream needs the panic boundary.
         return Ok(response.map_body(|_, body| match body.try_into_bytes() {
             Ok(all) => all.boxed(),
             Err(rest) => Metered { size, part: Bytes::new(), rest, claim: budget().claim(0), reserved: 0 }.boxed(),
@@ -98,7 +98,7 @@ pub fn response(
     let (part, rest) = body.try_into_bytes().map_or_else(|stream| (Bytes::new(), stream), |all| (all, ().boxed()));
     // A stream of a known size is a file. Each of its parts needs room before it is read.
     let reserved = match size {
-        BodySize::Sized(bytes) if part.is_empty() => bytes.min(PIECE_BYTES as u64) as usize,
+        BodySize::Sized(bytes) if part.is_empty() => bytes.min(FILE_CHUNK_BYTES as u64) as usize,
         _ => 0,
     };
     if may_refuse {
@@ -130,8 +130,8 @@ impl MessageBody for Metered {
             this.part = Bytes::new();
             this.claim.set(this.reserved);
 
-            let polled = Wall::Stream.catch(|| {
-                walls::plant("download", &this.size);
+            let polled = PanicBoundary::Stream.catch(|| {
+                panic_boundaries::plant("download", &this.size);
                 Pin::new(&mut this.rest).poll_next(context)
             });
             let polled = polled.map_err(|Panicked| "a bug has ended the stream")?;

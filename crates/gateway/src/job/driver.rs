@@ -1,15 +1,15 @@
 //! The loop that runs a job.
 
 use super::lease::{self, Lease};
-use super::{Job, JobError, JobSpec, Runner, Schedule, Turn};
+use super::{Job, JobContext, JobError, JobSpec, Runner, Schedule};
 use crate::error::ServiceError;
-use crate::service::setbacks::BUG;
+use crate::maintenance::jobs::Runs;
+use crate::maintenance::machines::is_first_gateway;
+use crate::service::job_failures::BUG;
 use crate::state::ClientApi;
-use crate::upkeep::jobs::Runs;
-use crate::upkeep::machines::is_first_gateway;
 use actix_web::web;
 use lockstep_chat::{JobName, Label};
-use lockstep_protocol::walls::{self, Wall};
+use lockstep_protocol::panic_boundaries::{self, PanicBoundary};
 use std::cell::Cell;
 use std::pin::pin;
 use std::sync::Arc;
@@ -35,10 +35,10 @@ pub async fn drive<J: Job>(mut new: impl FnMut() -> Option<J>, api: web::Data<Cl
 
     while let Some(job) = new() {
         let mut driver = Driver { job, api: &api, gateway: &gateway, runs: &runs, logged: None };
-        while Wall::Job.around(pin!(driver.until_outdated())).await.is_ok() {}
+        while PanicBoundary::Job.around(pin!(driver.until_outdated())).await.is_ok() {}
 
         runs.failed.fetch_add(1, Ordering::Relaxed);
-        api.service.setbacks.fails(J::NAME, BUG.to_owned());
+        api.service.job_failures.fails(J::NAME, BUG.to_owned());
         log::error!("{}: a bug has ended this job. It begins anew in {} s", J::NAME, PANIC_PAUSE.as_secs());
         sleep(PANIC_PAUSE).await;
     }
@@ -55,7 +55,7 @@ struct Driver<'a, J> {
 
 impl<J: Job> Driver<'_, J> {
     async fn until_outdated(&mut self) {
-        walls::plant("job", &J::NAME);
+        panic_boundaries::plant("job", &J::NAME);
 
         let outdated = J::until_outdated(self.api);
         let work = async {
@@ -85,7 +85,7 @@ impl<J: Job> Driver<'_, J> {
                 }
                 log::info!("{}: this gateway no longer holds the lease", J::NAME);
             } else {
-                self.api.service.setbacks.clear(J::NAME);
+                self.api.service.job_failures.clear(J::NAME);
                 sleep(POLL).await;
             }
         }
@@ -93,26 +93,26 @@ impl<J: Job> Driver<'_, J> {
 
     /// Returns only if the lease is lost.
     async fn repeat(&mut self, lease: Option<&Lease<'_>>) {
-        let turn = Turn { api: self.api, gateway: self.gateway, lease };
-        let setbacks = &turn.api.service.setbacks;
+        let context = JobContext { api: self.api, gateway: self.gateway, lease };
+        let job_failures = &context.api.service.job_failures;
         let mut next_at = Instant::now();
         loop {
             next_at = wait(J::SCHEDULE, next_at).await;
             if !self.has_turn().await {
-                setbacks.clear(J::NAME);
+                job_failures.clear(J::NAME);
                 continue;
             }
 
             self.runs.begun.fetch_add(1, Ordering::Relaxed);
-            let result = recovering(self.api, J::NAME, self.job.run(&turn)).await;
+            let result = recovering(self.api, J::NAME, self.job.run(&context)).await;
             match result {
                 Ok(()) => {
-                    setbacks.clear(J::NAME);
+                    job_failures.clear(J::NAME);
                     self.logged = None;
                 }
                 Err(JobError::Failed(cause)) => {
                     self.runs.failed.fetch_add(1, Ordering::Relaxed);
-                    setbacks.fails(J::NAME, cause.clone());
+                    job_failures.fails(J::NAME, cause.clone());
                     self.warn(cause);
                     sleep(J::BACK_OFF).await;
                 }
@@ -120,7 +120,7 @@ impl<J: Job> Driver<'_, J> {
                     self.runs.failed.fetch_add(1, Ordering::Relaxed);
                     log::debug!("{}: {failure:?}", J::NAME);
                     if let ServiceError::Internal(cause) = failure {
-                        setbacks.fails(J::NAME, cause.to_owned());
+                        job_failures.fails(J::NAME, cause.to_owned());
                     }
                 }
                 Err(JobError::LeaseLost) => return,
@@ -149,7 +149,7 @@ async fn recovering<F: Future>(api: &ClientApi, job: &'static str, work: F) -> F
         return output;
     }
 
-    api.service.setbacks.clear(job);
+    api.service.job_failures.clear(job);
     work.await
 }
 

@@ -1,6 +1,6 @@
 //! Finds the event of an item that was set aside, after its job has moved on.
 
-use crate::service::setbacks::Item;
+use crate::service::job_failures::Item;
 use crate::state::ClientApi;
 use lockstep_protocol::feed::{Consumer, Feed, FeedEvent, Position};
 use lockstep_protocol::ids::Index;
@@ -8,7 +8,7 @@ use std::time::Duration;
 
 /// Like `Ledger::take_due`. An item whose event cannot be read is set aside again.
 pub async fn due_event(api: &ClientApi, pick: impl Fn(&Item) -> Option<Position>) -> Option<FeedEvent> {
-    let (id, item) = api.service.setbacks.take_due(|item| Some((pick(item)?, item.clone())))?;
+    let (id, item) = api.service.job_failures.take_due(|item| Some((pick(item)?, item.clone())))?;
 
     // The entry before may be of another view. Then only a search from the oldest event helps.
     let before = Position::after_entry(id.view, Index(id.index.0.saturating_sub(1)));
@@ -18,7 +18,7 @@ pub async fn due_event(api: &ClientApi, pick: impl Fn(&Item) -> Option<Position>
         }
     }
 
-    api.service.setbacks.set_aside(item);
+    api.service.job_failures.set_aside(item);
     None
 }
 

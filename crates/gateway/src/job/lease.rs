@@ -6,13 +6,13 @@ use crate::outgoing::Counts;
 use crate::state::ClientApi;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
-    JobName, Label, Progress, ReadJobs, Refusal, SaveProgress, Saved, TakeLease, Trouble, TypedRead, TypedWrite,
+    JobName, Label, LastError, Progress, ReadJobs, Refusal, SaveProgress, Saved, TakeLease, TypedRead, TypedWrite,
 };
 use lockstep_outgoing::OutgoingError;
 use lockstep_protocol::feed::Position;
 use lockstep_protocol::ids::{Index, Timestamp};
 use lockstep_protocol::operation::OperationError;
-use lockstep_protocol::walls::Panicked;
+use lockstep_protocol::panic_boundaries::Panicked;
 use std::cell::{Cell, RefCell};
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
@@ -31,10 +31,10 @@ const SUCCESS_COUNTS_FOR: Duration = Duration::from_secs(300);
 const OFFER_PAUSE: Duration = Duration::from_secs(600);
 const READ_RETRY: Duration = Duration::from_millis(500);
 const LAG_RETRY: Duration = Duration::from_millis(5);
-/// A lasting trouble is stored and logged again after this time.
-const TROUBLE_RENEWAL_US: u64 = 60_000_000;
-/// A trouble is forgotten after this time, if no delivery waits for a retry.
-const TROUBLE_KEPT_US: u64 = 3_600_000_000;
+/// A lasting error is stored and logged again after this time.
+const LAST_ERROR_RENEWAL_US: u64 = 60_000_000;
+/// An error is forgotten after this time, if no delivery waits for a retry.
+const LAST_ERROR_KEPT_US: u64 = 3_600_000_000;
 
 /// Another gateway has taken the lease.
 pub struct Lost;
@@ -53,7 +53,7 @@ pub struct Lease<'a> {
     pub number: Timestamp,
     /// As the former holder left it.
     pub found: Progress,
-    trouble: RefCell<Option<Trouble>>,
+    trouble: RefCell<Option<LastError>>,
     /// Whether the server of `trouble` has taken a delivery since its last fault.
     has_recovered: Cell<bool>,
     delivered_at: Cell<Option<Instant>>,
@@ -180,11 +180,11 @@ impl Lease<'_> {
         &self.api.outgoing.counts[self.job as usize]
     }
 
-    /// The deliveries that wait for a retry, and the last trouble.
-    pub fn report(&self) -> (u32, Option<Trouble>) {
+    /// The deliveries that wait for a retry, and the last error.
+    pub fn report(&self) -> (u32, Option<LastError>) {
         let retrying = self.counts().retrying.load(Ordering::Relaxed).try_into().unwrap_or(u32::MAX);
-        let is_current = |trouble: &Trouble| {
-            retrying > 0 || (!self.has_recovered.get() && now().0.abs_diff(trouble.at.0) < TROUBLE_KEPT_US)
+        let is_current = |trouble: &LastError| {
+            retrying > 0 || (!self.has_recovered.get() && now().0.abs_diff(trouble.at.0) < LAST_ERROR_KEPT_US)
         };
         (retrying, self.trouble.borrow().clone().filter(is_current))
     }
@@ -202,10 +202,10 @@ impl Lease<'_> {
         let mut trouble = self.trouble.borrow_mut();
         self.has_recovered.set(false);
         // A changed cause is stored sooner, because an operator may be trying settings.
-        let kept_us = |known: &Trouble| TROUBLE_RENEWAL_US / if known.cause == fault.cause { 1 } else { 12 };
+        let kept_us = |known: &LastError| LAST_ERROR_RENEWAL_US / if known.cause == fault.cause { 1 } else { 12 };
         if trouble.as_ref().is_none_or(|known| now().0.abs_diff(known.at.0) > kept_us(known)) {
             log::warn!("{}: {fault}", self.job.as_str());
-            *trouble = Some(Trouble { at: now(), host: fault.host.clone(), cause: fault.cause.clone() });
+            *trouble = Some(LastError { at: now(), host: fault.host.clone(), cause: fault.cause.clone() });
         }
     }
 }

@@ -9,14 +9,14 @@ mod events;
 pub mod lease;
 mod retry;
 
-pub use crate::upkeep::jobs::{JobSpec, Runner, Schedule, Status};
+pub use crate::maintenance::jobs::{JobSpec, Runner, Schedule, Status};
 pub use driver::{PANIC_PAUSE, drive};
 pub use events::due_event;
 pub use retry::until_stored;
 
 use crate::error::ServiceError;
+use crate::maintenance::Stored;
 use crate::state::ClientApi;
-use crate::upkeep::Stored;
 use actix_web::web;
 use lease::{Lease, Lost};
 use lockstep_actors::gateway::ClusterReport;
@@ -44,7 +44,7 @@ pub trait Job: 'static {
     }
 
     /// The loss of a lease cancels a run at any `await`.
-    async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError>;
+    async fn run(&mut self, context: &JobContext<'_>) -> Result<(), JobError>;
 
     /// When this returns, the run is cancelled, and the job begins as after a start of the gateway.
     async fn until_outdated(_api: &ClientApi) {
@@ -59,14 +59,14 @@ impl JobSpec {
 }
 
 /// The surroundings of one run.
-pub struct Turn<'a> {
+pub struct JobContext<'a> {
     pub api: &'a web::Data<ClientApi>,
     /// The name of this gateway.
     pub gateway: &'a Label,
     lease: Option<&'a Lease<'a>>,
 }
 
-impl<'a> Turn<'a> {
+impl<'a> JobContext<'a> {
     /// Fails unless the job has `Runner::Lease`.
     pub fn lease(&self) -> Result<&'a Lease<'a>, JobError> {
         self.lease.ok_or_else(|| JobError::Failed("this job has no lease".into()))

@@ -5,8 +5,8 @@
 
 use crate::error::ServiceError;
 use crate::service::ClientService;
-use crate::service::setbacks::bug_apart;
-use lockstep_protocol::walls::Panicked;
+use crate::service::job_failures::bug_apart;
+use lockstep_protocol::panic_boundaries::Panicked;
 use std::time::Duration;
 
 const PAUSE: Duration = Duration::from_millis(500);
@@ -22,7 +22,7 @@ pub async fn until_stored<T>(
             Ok(Ok(answer)) => return Some(answer),
             Ok(Err(_)) => tokio::time::sleep(PAUSE).await,
             Err(Panicked) => {
-                service.setbacks.fails(job, "a bug keeps the cluster from taking one of its writes".to_owned());
+                service.job_failures.fails(job, "a bug keeps the cluster from taking one of its writes".to_owned());
                 return None;
             }
         }

@@ -10,7 +10,7 @@ use super::buckets::Buckets;
 use super::table::{ARRIVAL_TICK, ARRIVALS_OF_USER, ARRIVALS_PER_TICK, BACKLOG_MAX, PLACE_KEPT};
 use lockstep_actors::metrics::Counter;
 use lockstep_chat::UserName;
-use lockstep_protocol::walls::lock_cache;
+use lockstep_protocol::panic_boundaries::lock_cache;
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};
 use std::time::Instant;
@@ -26,12 +26,12 @@ pub struct Arrivals {
 
 pub enum Joined<'a> {
     Passed,
-    Held(Place<'a>),
+    Held(QueueSlot<'a>),
     SentAway,
 }
 
 /// A held request. It leaves the line when this is dropped, and its user keeps the number.
-pub struct Place<'a> {
+pub struct QueueSlot<'a> {
     arrivals: &'a Arrivals,
     number: u64,
     turn: oneshot::Receiver<()>,
@@ -153,7 +153,7 @@ impl Arrivals {
             let highest = line.held.last_key_value().map_or(number, |(highest, _)| *highest);
             line.shorten(highest, |requests| drop(requests.pop()));
         }
-        Joined::Held(Place { arrivals: self, number, turn })
+        Joined::Held(QueueSlot { arrivals: self, number, turn })
     }
 
     /// True if nobody calls `tick` yet. The caller must then do so until it returns `None`.
@@ -173,14 +173,14 @@ impl Arrivals {
     }
 }
 
-impl Place<'_> {
+impl QueueSlot<'_> {
     /// Waits for the user's turn. False if the full line sends the request away.
     pub async fn turn(&mut self) -> bool {
         (&mut self.turn).await.is_ok()
     }
 }
 
-impl Drop for Place<'_> {
+impl Drop for QueueSlot<'_> {
     fn drop(&mut self) {
         self.turn.close();
         self.arrivals.line().shorten(self.number, |requests| requests.retain(|request| !request.is_closed()));

@@ -9,7 +9,7 @@ use super::buckets::{Bucket, Buckets};
 use super::key::ClientKey;
 use super::semaphore::KeyedSemaphore;
 use super::table::CPU_BURST;
-use lockstep_protocol::walls::lock_cache;
+use lockstep_protocol::panic_boundaries::lock_cache;
 use std::cell::Cell;
 use std::future::poll_fn;
 use std::pin::{Pin, pin};
@@ -74,7 +74,7 @@ pub struct CpuBudget {
 }
 
 impl CpuBudget {
-    /// Runs `work`, and pauses it while its client is over its share. `before_pause` runs once, before the first pause.
+    /// Runs `work`, and pauses it while its client is over its quota. `before_pause` runs once, before the first pause.
     pub async fn run<T>(
         &self,
         client: impl Fn() -> ClientKey,
@@ -132,14 +132,14 @@ impl CpuBudget {
     }
 }
 
-/// One client's share, for a socket or a stream. These outlast the handler of their request.
-pub struct CpuShare {
+/// One client's quota, for a socket or a stream. These outlast the handler of their request.
+pub struct CpuQuota {
     /// `None` if clients have no limit.
     pub(crate) budget: Option<CpuBudget>,
     pub(crate) client: ClientKey,
 }
 
-impl CpuShare {
+impl CpuQuota {
     pub async fn run<T>(&self, work: Pin<&mut impl Future<Output = T>>) -> T {
         match &self.budget {
             Some(budget) => budget.run(|| self.client.clone(), async {}, work).await,

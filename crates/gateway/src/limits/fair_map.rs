@@ -1,7 +1,7 @@
 //! A sorted map whose entries have owners. The lowest key is the oldest.
 //!
-//! A full map drops the oldest entry of its largest owner. So a flood displaces at most one share of other entries.
-//! If all owners are below their share, it drops the oldest of all. Otherwise stale entries of small owners would fill it.
+//! A full map drops the oldest entry of its largest owner. So a flood displaces at most one quota of other entries.
+//! If all owners are below their quota, it drops the oldest of all. Otherwise stale entries of small owners would fill it.
 
 use std::collections::{BTreeMap, BTreeSet};
 

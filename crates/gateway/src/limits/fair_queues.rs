@@ -1,10 +1,10 @@
 //! Lets users take turns at the queues between a gateway and the data nodes.
 //!
 //! Each queue serves in the order of arrival. A user has only a few places in it, and further work waits here.
-//! The jobs serve all users, so their work never waits behind one user's. `docs/internals/shares.md` lists all queues.
+//! The jobs serve all users, so their work never waits behind one user's. `docs/internals/quotas.md` lists all queues.
 
 use super::semaphore::KeyedSemaphore;
-use super::table::{FETCHES_OF_USER, PIECES_OF_USER, REQUESTS_OF_USER, TURN_WAIT_MAX};
+use super::table::{CHUNKS_OF_USER, FETCHES_OF_USER, REQUESTS_OF_USER, TURN_WAIT_MAX};
 use crate::error::ServiceError;
 use futures_util::FutureExt;
 use lockstep_chat::{Caller, Proof, UserName};
@@ -16,14 +16,14 @@ use tokio::time::timeout;
 
 /// Keep the result of each method until the work is done.
 #[derive(Default)]
-pub(crate) struct Turns {
+pub(crate) struct FairQueues {
     requests: KeyedSemaphore<UserName, REQUESTS_OF_USER>,
-    pieces: KeyedSemaphore<UserName, PIECES_OF_USER>,
+    chunks: KeyedSemaphore<UserName, CHUNKS_OF_USER>,
     fetches: KeyedSemaphore<UserName, FETCHES_OF_USER>,
     copies: KeyedSemaphore<UserName, 1>,
 }
 
-impl Turns {
+impl FairQueues {
     /// For a read or a write. Each token has a request rate of its own, so the rate does not bound a user.
     pub(crate) async fn of_request(
         &self,
@@ -51,16 +51,16 @@ impl Turns {
         turn.map_err(|_| ServiceError::Operation(OperationError::Overloaded))
     }
 
-    /// For a piece of a file, to or from the data nodes.
-    pub(crate) async fn of_piece(&self, caller: Option<&Caller>) -> Option<OwnedSemaphorePermit> {
+    /// For a chunk of a file, to or from the data nodes.
+    pub(crate) async fn of_chunk(&self, caller: Option<&Caller>) -> Option<OwnedSemaphorePermit> {
         let Caller { user, proof } = caller?;
         match proof {
-            Proof::Token(_) | Proof::Signed(_) | Proof::Gateway => self.pieces.take(user.clone(), 1).await,
+            Proof::Token(_) | Proof::Signed(_) | Proof::Gateway => self.chunks.take(user.clone(), 1).await,
             Proof::Claimed | Proof::Operator => None,
         }
     }
 
-    /// For the copy of a file. It holds several pieces in memory, and its caller sends only a few bytes.
+    /// For the copy of a file. It holds several chunks in memory, and its caller sends only a few bytes.
     pub(crate) async fn of_copy(&self, caller: Option<&Caller>) -> Option<OwnedSemaphorePermit> {
         self.copies.take(caller.map_or_else(UserName::anonymous, |caller| caller.user.clone()), 1).await
     }
@@ -96,18 +96,18 @@ mod tests {
 
     #[test]
     fn a_user_copies_one_file_at_a_time() {
-        let turns = Turns::default();
-        only_the_busy_user_waits(1, async |caller| turns.of_copy(Some(&caller)).await);
+        let fair_queues = FairQueues::default();
+        only_the_busy_user_waits(1, async |caller| fair_queues.of_copy(Some(&caller)).await);
     }
 
     #[test]
     fn a_request_that_gets_no_turn_in_time_is_refused() {
         actix_rt::System::new().block_on(async {
-            let turns = Turns::default();
+            let fair_queues = FairQueues::default();
             let user = UserName::anonymous();
-            let _held = turns.requests.take(user.clone(), REQUESTS_OF_USER as u32).await;
+            let _held = fair_queues.requests.take(user.clone(), REQUESTS_OF_USER as u32).await;
 
-            let turn = turns.wait_for_request(&user, Duration::ZERO).await;
+            let turn = fair_queues.wait_for_request(&user, Duration::ZERO).await;
             assert!(matches!(turn, Err(ServiceError::Operation(OperationError::Overloaded))));
         });
     }
@@ -116,11 +116,13 @@ mod tests {
     fn a_user_has_few_places_in_each_queue_with_all_tokens_together() {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().expect("a runtime");
         let _timers = runtime.enter();
-        let turns = Turns::default();
+        let fair_queues = FairQueues::default();
         only_the_busy_user_waits(REQUESTS_OF_USER, async |by| {
-            turns.of_request(&by.user, by.proof).await.expect("a turn")
+            fair_queues.of_request(&by.user, by.proof).await.expect("a turn")
         });
-        only_the_busy_user_waits(PIECES_OF_USER, async |by| turns.of_piece(Some(&by)).await);
-        only_the_busy_user_waits(FETCHES_OF_USER, async |by| turns.of_fetch(&Consumer::Client(Some(by.user))).await);
+        only_the_busy_user_waits(CHUNKS_OF_USER, async |by| fair_queues.of_chunk(Some(&by)).await);
+        only_the_busy_user_waits(FETCHES_OF_USER, async |by| {
+            fair_queues.of_fetch(&Consumer::Client(Some(by.user))).await
+        });
     }
 }

@@ -18,7 +18,7 @@ pub enum ClientKey {
     User(UserName),
     /// Webhooks share one account, so each is a client of its own.
     Webhook(TokenHash),
-    /// A client without a known token. An open cluster needs no token, so it allows an address as much as a token.
+    /// A client without a known token. A cluster without accounts needs no token, so it allows an address as much as a token.
     Address { network: Option<IpNet>, is_cluster_closed: bool },
 }
 

@@ -13,7 +13,7 @@ use super::key::ClientKey;
 use super::map::ClientMap;
 use super::table::{ADDRESSES_MAX, FREE_BYTES, STRANGER_BYTES_MAX, TOKEN_BYTES_MAX, USER_BYTES_MAX};
 use crate::error::ApiError;
-use lockstep_protocol::walls::lock_cache;
+use lockstep_protocol::panic_boundaries::lock_cache;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, Weak};
 

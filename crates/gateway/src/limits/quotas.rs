@@ -3,7 +3,7 @@
 use super::buckets::Buckets;
 use super::table::Quota;
 use crate::error::ApiError;
-use lockstep_protocol::walls::lock;
+use lockstep_protocol::panic_boundaries::lock;
 use std::hash::Hash;
 use std::sync::{Mutex, MutexGuard};
 use std::time::Instant;

@@ -30,8 +30,8 @@ impl RequestRate {
     }
 
     /// Whether requests and the time of the thread (`cpu.rs`) are limited at all.
-    pub fn is_on(&self, is_closed: bool) -> bool {
-        self.setting > 0 || is_closed
+    pub fn is_on(&self, has_accounts: bool) -> bool {
+        self.setting > 0 || has_accounts
     }
 
     /// Whether `read_throttle.rs` applies. An operator who allows more than the default wants no pauses, as in a

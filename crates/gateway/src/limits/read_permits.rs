@@ -6,7 +6,7 @@ use super::read_throttle::ReadThrottle;
 use super::semaphore::KeyedSemaphore;
 use super::table::{PAGES_MAX, PAGES_PER_LONG_QUERY, READ_COUNTED_MAX};
 use lockstep_chat::{Cost, Proof, Query, UserName};
-use lockstep_protocol::walls::lock;
+use lockstep_protocol::panic_boundaries::lock;
 use std::sync::{Arc, Mutex};
 use std::time::Instant;
 use tokio::runtime::Handle;

@@ -1,7 +1,7 @@
 //! A semaphore for each client. A client's further work waits here, where it delays nobody else.
 
 use super::map::ClientMap;
-use lockstep_protocol::walls::lock_cache;
+use lockstep_protocol::panic_boundaries::lock_cache;
 use std::hash::Hash;
 use std::sync::{Arc, Mutex};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};

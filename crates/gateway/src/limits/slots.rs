@@ -6,7 +6,7 @@
 use super::key::ClientKey;
 use super::table::STREAMS_OF_USER;
 use crate::error::ApiError;
-use lockstep_protocol::walls::lock;
+use lockstep_protocol::panic_boundaries::lock;
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard};
 

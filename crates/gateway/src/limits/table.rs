@@ -20,7 +20,7 @@ pub struct Quota {
 /// The most clients that one limit tells apart at a time (`buckets.rs`).
 pub const CLIENTS_MAX: usize = 100_000;
 
-/// The default of `gateway.requests_per_second_max`, in a closed cluster.
+/// The default of `gateway.requests_per_second_max`, in a cluster with accounts.
 pub const REQUESTS_PER_SECOND: u32 = 1_000;
 /// A client may send a burst of this many seconds' worth of requests.
 pub const REQUEST_BURST_S: u32 = 2;
@@ -32,7 +32,7 @@ pub const CPU_BURST: Duration = Duration::from_millis(100);
 /// Room for about ten of the largest pages.
 pub const TOKEN_BYTES_MAX: usize = 64 * MIB;
 pub const USER_BYTES_MAX: usize = 2 * TOKEN_BYTES_MAX;
-/// For an address in a closed cluster: room for the largest body, also when it is parsed.
+/// For an address in a cluster with accounts: room for the largest body, also when it is parsed.
 pub const STRANGER_BYTES_MAX: usize = 8 * MIB;
 /// The total of all addresses, as a multiple of what one of them may hold.
 pub const ADDRESSES_MAX: usize = 8;
@@ -69,7 +69,7 @@ pub const REQUESTS_OF_USER: usize = 2 * SOCKET_REQUESTS_MAX;
 /// A further request waits this long for its turn. A failover is shorter.
 pub const TURN_WAIT_MAX: Duration = Duration::from_secs(10);
 /// Half of the places of a link to a data node.
-pub const PIECES_OF_USER: usize = 4;
+pub const CHUNKS_OF_USER: usize = 4;
 /// Half of the places of a gateway.
 pub const FETCHES_OF_USER: usize = 2;
 
@@ -127,7 +127,7 @@ pub fn markdown(limits: &ClientLimits, file_bytes_max: u32) -> String {
 | pages under way | signed-in user | {PAGES_MAX}; a search counts as {PAGES_PER_LONG_QUERY} | the read waits | |
 | changes of messages, and posts from {large} | signed-in user, or webhook of the team | {LARGE_WRITES_MAX} under way, and about {large_mb} MB a second | the write waits | |
 | reads and writes under way | user, with all tokens | {REQUESTS_OF_USER} | the request waits, and gets 503 `overloaded` after {TURN_WAIT_MAX:?} | |
-| pieces of files under way | signed-in user | {PIECES_OF_USER} | the transfer waits | |
+| pieces of files under way | signed-in user | {CHUNKS_OF_USER} | the transfer waits | |
 | reads of missed events under way | user | {FETCHES_OF_USER} | the stream waits | |
 | lookups of unseen tokens under way | address | {LOOKUPS_OF_ADDRESS} | the request waits, and gets 503 `overloaded` after {turn_wait} | at most `gateway.requests_per_second_max` |
 | arrivals | gateway | {ARRIVALS_PER_TICK} users in {arrival_tick}; one while {BACKLOG_MAX} pages are under way | the request waits, then 429 `wait_your_turn` | |

@@ -1,11 +1,11 @@
 //! The state of the team's nightly backups, and the rule that lets one gateway at a time make them.
 //!
-//! A gateway claims a backup in the vault. The claim ends with a result, with its gateway, or after a long silence. A
+//! A gateway claims a backup in the cluster metadata. The claim ends with a result, with its gateway, or after a long silence. A
 //! gateway that has failed pauses, so the others get their turn.
 
 use super::settings::BackupPlan;
-use crate::service::vault::Vaulted;
-use lockstep_chat::{AccessDigest, Trouble, VaultName};
+use crate::service::metadata::ClusterMetadata;
+use lockstep_chat::{AccessDigest, LastError, MetadataName};
 use lockstep_parse::instants::{DAY_US, HOUR_US};
 use lockstep_protocol::ids::{ClusterId, Timestamp};
 use lockstep_repository::{Catalog, Made};
@@ -38,7 +38,7 @@ pub struct Backups {
     /// The gateways that have failed since the last success or request.
     pub failed_at: BTreeMap<String, Timestamp>,
     /// The last failure with its gateway. Only a success ends it, and not a try that is still running.
-    pub problem: Option<(String, Trouble)>,
+    pub problem: Option<(String, LastError)>,
     /// The number of the last request for a backup out of turn, and of the last one that was served.
     pub request: u64,
     pub served: u64,
@@ -67,8 +67,8 @@ pub fn seconds(at: Timestamp) -> i64 {
     (at.0 / 1_000_000).cast_signed()
 }
 
-impl Vaulted for Backups {
-    const NAME: VaultName = VaultName::Backups;
+impl ClusterMetadata for Backups {
+    const NAME: MetadataName = MetadataName::Backups;
 }
 
 fn night_of(plan: &BackupPlan, at: Timestamp) -> u64 {
@@ -202,7 +202,7 @@ impl Backups {
     }
 
     /// A failure does not answer a request that came after the try had begun.
-    pub fn fail(&mut self, id: u64, trouble: Trouble) {
+    pub fn fail(&mut self, id: u64, trouble: LastError) {
         if let Some(claim) = self.claim.take_if(|claim| claim.id == id).filter(|claim| claim.request == self.request) {
             self.failed_at.insert(claim.gateway.clone(), trouble.at);
             self.problem = Some((claim.gateway, trouble));
@@ -210,7 +210,7 @@ impl Backups {
     }
 
     /// The problem, if a try since the last request has met it.
-    pub fn failure(&self) -> Option<&(String, Trouble)> {
+    pub fn failure(&self) -> Option<&(String, LastError)> {
         if self.failed_at.is_empty() { None } else { self.problem.as_ref() }
     }
 }
@@ -218,10 +218,15 @@ impl Backups {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use lockstep_repository::{Place, RecoveryKey};
+    use lockstep_repository::{BackupLocation, RecoveryKey};
 
     fn plan() -> BackupPlan {
-        BackupPlan { place: Place::Folder("/mnt/a".into()), key: RecoveryKey::generate().public(), hour: 3, months: 6 }
+        BackupPlan {
+            place: BackupLocation::Folder("/mnt/a".into()),
+            key: RecoveryKey::generate().public(),
+            hour: 3,
+            months: 6,
+        }
     }
 
     #[test]
@@ -235,7 +240,7 @@ mod tests {
         assert!(state.claim(("b", 2), &live(&["b"]), now));
         assert!(!state.save(1, &Catalog::new(9), now), "the first one may only have been frozen");
 
-        state.fail(2, Trouble { at: now, host: String::new(), cause: String::new() });
+        state.fail(2, LastError { at: now, host: String::new(), cause: String::new() });
         assert!(!state.is_due(&plan, ClusterId(1), "b", now) && state.is_due(&plan, ClusterId(1), "a", now));
         state.request();
         assert!(state.claim(("a", 3), &live(&["a", "b"]), now));

@@ -3,8 +3,8 @@
 use super::jobs::Status;
 use crate::error::ServiceError;
 use crate::service::ClientService;
-use crate::service::vault::Vaulted;
-use lockstep_chat::{Trouble, VaultName};
+use crate::service::metadata::ClusterMetadata;
+use lockstep_chat::{LastError, MetadataName};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,16 +15,16 @@ pub const RESTART: &str = "restart";
 
 /// The last result, by chore and then by process.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
-pub struct Chores(BTreeMap<String, BTreeMap<String, Result<(), Trouble>>>);
+pub struct Chores(BTreeMap<String, BTreeMap<String, Result<(), LastError>>>);
 
-impl Vaulted for Chores {
-    const NAME: VaultName = VaultName::Chores;
+impl ClusterMetadata for Chores {
+    const NAME: MetadataName = MetadataName::Chores;
 }
 
 impl Chores {
     /// For each chore: the processes at which it fails, or else one at which it succeeds, preferably a live one.
-    pub fn summary<'a>(&'a self, live: &BTreeSet<String>) -> Vec<(&'a str, &'a str, Option<&'a Trouble>)> {
-        let of_chore = |(chore, results): (&'a String, &'a BTreeMap<String, Result<(), Trouble>>)| {
+    pub fn summary<'a>(&'a self, live: &BTreeSet<String>) -> Vec<(&'a str, &'a str, Option<&'a LastError>)> {
+        let of_chore = |(chore, results): (&'a String, &'a BTreeMap<String, Result<(), LastError>>)| {
             let example = if results.values().all(Result::is_ok) {
                 results.iter().min_by_key(|(process, _)| !live.contains(*process))
             } else {
@@ -38,7 +38,7 @@ impl Chores {
 
     pub fn status(&self, chore: &str) -> Status {
         let Some(results) = self.0.get(chore) else { return Status::Off };
-        Status::with_trouble(!results.is_empty(), results.values().find_map(|result| result.as_ref().err()))
+        Status::with_last_error(!results.is_empty(), results.values().find_map(|result| result.as_ref().err()))
     }
 
     pub fn is_done_by(&self, chore: &str, process: &str) -> bool {
@@ -70,13 +70,13 @@ pub async fn report(
     service: &ClientService,
     chore: &str,
     process: &str,
-    result: Option<Result<(), Trouble>>,
+    result: Option<Result<(), LastError>>,
 ) -> Result<(), ServiceError> {
     let change = |Chores(all): &mut Chores| match &result {
         Some(result) => all.entry(chore.to_owned()).or_default().insert(process.to_owned(), result.clone()),
         None => all.get_mut(chore)?.remove(process),
     };
-    service.change_vault(change).await.map(drop)
+    service.change_metadata(change).await.map(drop)
 }
 
 #[cfg(test)]

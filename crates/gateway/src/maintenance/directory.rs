@@ -1,7 +1,7 @@
 //! The settings and the state of SCIM, LDAP, and the provider's groups. `crate::provisioning` acts on them.
 
-use crate::service::vault::Vaulted;
-use lockstep_chat::{TokenHash, VaultName};
+use crate::service::metadata::ClusterMetadata;
+use lockstep_chat::{MetadataName, TokenHash};
 use lockstep_outgoing::ldap::Server;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -15,8 +15,8 @@ pub struct Directory {
     pub sign_on: SignOnOptions,
 }
 
-impl Vaulted for Directory {
-    const NAME: VaultName = VaultName::Directory;
+impl ClusterMetadata for Directory {
+    const NAME: MetadataName = MetadataName::Directory;
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -3,7 +3,7 @@
 use crate::service::files::Shortage;
 use lockstep_chat::FILE_BYTES_DEFAULT;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::walls::lock;
+use lockstep_protocol::panic_boundaries::lock;
 use serde::{Deserialize, Serialize};
 use std::sync::Mutex;
 use utoipa::ToSchema;

@@ -3,7 +3,7 @@
 use super::Stored;
 use super::machines::live_gateways;
 use lockstep_actors::gateway::ClusterReport;
-use lockstep_chat::{JobName, Trouble};
+use lockstep_chat::{JobName, LastError};
 use std::sync::atomic::AtomicU64;
 use std::time::Duration;
 
@@ -42,12 +42,12 @@ impl Status {
         if is_on { failure.map_or(Self::On, Self::Fails) } else { Self::Off }
     }
 
-    pub fn with_trouble(is_on: bool, trouble: Option<&Trouble>) -> Self {
-        Self::new(is_on, trouble.map(|Trouble { host, cause, .. }| format!("{host}: {cause}")))
+    pub fn with_last_error(is_on: bool, trouble: Option<&LastError>) -> Self {
+        Self::new(is_on, trouble.map(|LastError { host, cause, .. }| format!("{host}: {cause}")))
     }
 
     pub fn of_lease(stored: &Stored, name: JobName) -> Self {
-        stored.jobs.get(&name).map_or(Self::Off, |job| Self::with_trouble(true, job.progress.trouble.as_ref()))
+        stored.jobs.get(&name).map_or(Self::Off, |job| Self::with_last_error(true, job.progress.trouble.as_ref()))
     }
 }
 
@@ -67,7 +67,7 @@ impl JobSpec {
             return own;
         }
 
-        Status::new(true, stored.setbacks.failures_at(&live_gateways(report)).remove(self.name).map(str::to_owned))
+        Status::new(true, stored.job_failures.failures_at(&live_gateways(report)).remove(self.name).map(str::to_owned))
     }
 
     /// The live gateways that run the job, or that try to claim it.

@@ -74,12 +74,15 @@ impl Machine<'_> {
 
     /// The earlier data beside those of its data nodes.
     pub fn old_data(&self) -> impl DoubleEndedIterator<Item = &OldData> {
-        self.reports.iter().filter_map(|report| report.upkeep.as_ref()).flat_map(|upkeep| &upkeep.old_data)
+        self.reports
+            .iter()
+            .filter_map(|report| report.maintenance.as_ref())
+            .flat_map(|maintenance| &maintenance.old_data)
     }
 
     /// The time that the last flushes of its slowest data node took.
     pub fn flush_us(&self) -> Option<u64> {
-        let processes = self.reports.iter().filter_map(|own| own.upkeep.as_ref()?.process.as_ref());
+        let processes = self.reports.iter().filter_map(|own| own.maintenance.as_ref()?.process.as_ref());
         processes.map(|process| process.flush_us).filter(|us| *us > 0).max()
     }
 
@@ -94,7 +97,7 @@ impl Machine<'_> {
     }
 
     fn host_name(&self) -> Option<String> {
-        let facts = self.reports.iter().find_map(|report| report.upkeep.as_ref()?.process.as_ref())?;
+        let facts = self.reports.iter().find_map(|report| report.maintenance.as_ref()?.process.as_ref())?;
         let is_plain = |name: &&str| name.bytes().all(|sign| sign.is_ascii_alphanumeric() || sign == b'-');
         facts
             .host_name
@@ -124,7 +127,7 @@ pub fn live_processes(report: &ClusterReport) -> BTreeSet<String> {
 
 /// The names of all processes that the cluster expects. `None` unless a primary has answered with all that it knows.
 pub fn listed_processes(report: &ClusterReport) -> Option<Vec<String>> {
-    report.primary()?.upkeep.as_ref()?;
+    report.primary()?.maintenance.as_ref()?;
     Some(all(report, &BTreeMap::new()).iter().flat_map(Machine::processes).collect())
 }
 
@@ -132,7 +135,7 @@ pub fn listed_processes(report: &ClusterReport) -> Option<Vec<String>> {
 pub fn team_clock(report: &ClusterReport) -> Option<Timestamp> {
     let machines = all(report, &BTreeMap::new());
     let clock = |machine: &Machine<'_>| {
-        machine.reports.iter().find_map(|node| node.upkeep.as_ref()?.process.as_ref()?.wall_clock)
+        machine.reports.iter().find_map(|node| node.maintenance.as_ref()?.process.as_ref()?.wall_clock)
     };
     median(machines.iter().filter_map(clock).collect())
 }

@@ -1,6 +1,6 @@
 //! The things that an operator looks after. `docs/internals/problems.md` has the design.
 //!
-//! Reading order: the records in the vault ([`settings`], [`backups`], [`chores`], [`directory`], [`rotation`]), then
+//! Reading order: the records in the cluster metadata ([`settings`], [`backups`], [`chores`], [`directory`], [`rotation`]), then
 //! [`machines`], [`flushes`] and [`dns`], then [`problems`] and [`risks`], which judge them all, and last [`findings`].
 //!
 //! Not here: the tasks that keep them current (`lockstep_jobs`).
@@ -21,10 +21,10 @@ pub mod rotation;
 pub mod settings;
 
 use crate::error::ServiceError;
+use crate::maintenance::directory::Directory;
 use crate::service::ClientService;
 use crate::service::files::bucket::BucketChoice;
-use crate::service::setbacks::Setbacks;
-use crate::upkeep::directory::Directory;
+use crate::service::job_failures::JobFailures;
 use backups::Backups;
 use chores::Chores;
 use findings::{Finding, KnownFindings};
@@ -33,7 +33,7 @@ use jobs::{JobSpec, Runs};
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_chat::{AlertList, Job, JobName, ReadAlerts, ReadJobs, ReadOnCallTeams, TeamView};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::walls::lock;
+use lockstep_protocol::panic_boundaries::lock;
 use problems::Kind;
 use rotation::Rotation;
 use settings::TeamSettings;
@@ -45,7 +45,7 @@ use std::time::Instant;
 /// All that the cluster stores about its own operation. Only admins may learn of it.
 #[derive(Default)]
 pub struct Stored {
-    pub is_closed: bool,
+    pub has_accounts: bool,
     /// A rehearsal reaches no service, so those have no problems.
     pub is_rehearsal: bool,
     pub jobs: BTreeMap<JobName, Job>,
@@ -55,7 +55,7 @@ pub struct Stored {
     pub findings: KnownFindings,
     pub bucket: BucketChoice,
     pub directory: Directory,
-    pub setbacks: Setbacks,
+    pub job_failures: JobFailures,
     pub rotation: Rotation,
     pub on_call: Vec<TeamView>,
     /// The number of alerts that still fire after the end of their policy.
@@ -70,23 +70,23 @@ async fn read_on_call(service: &ClientService) -> Result<(Vec<TeamView>, u32), S
 
 impl Stored {
     pub async fn read(service: &ClientService) -> Result<Self, ServiceError> {
-        let (jobs, findings, chores, settings, backups, bucket, directory, setbacks, rotation) = tokio::try_join!(
+        let (jobs, findings, chores, settings, backups, bucket, directory, job_failures, rotation) = tokio::try_join!(
             service.read_as_operator(ReadJobs),
             service.read_findings(),
-            service.read_vault(),
-            service.read_vault(),
-            service.read_vault(),
-            service.read_vault(),
-            service.read_vault(),
-            service.read_vault(),
+            service.read_metadata(),
+            service.read_metadata(),
+            service.read_metadata(),
+            service.read_metadata(),
+            service.read_metadata(),
+            service.read_metadata(),
             service.read_rotation(),
         )?;
         let has_on_call = jobs.contains_key(&JobName::Rings);
         let (on_call, unanswered) = if has_on_call { read_on_call(service).await? } else { (Vec::new(), 0) };
 
-        let is_closed = service.refresh_is_closed().await;
+        let has_accounts = service.refresh_has_accounts().await;
         Ok(Self {
-            is_closed,
+            has_accounts,
             is_rehearsal: service.policy.is_rehearsal(),
             jobs,
             chores,
@@ -95,7 +95,7 @@ impl Stored {
             findings,
             bucket,
             directory,
-            setbacks,
+            job_failures,
             rotation: rotation.unwrap_or_default(),
             on_call,
             unanswered,
@@ -104,7 +104,7 @@ impl Stored {
 
     /// The data nodes have heard of the backups that were made before cluster version 11.
     pub fn last_backup_at(&self, report: &ClusterReport) -> Option<Timestamp> {
-        report.reports().filter_map(|own| own.upkeep.as_ref()?.backup_at).chain(self.backups.last_at).max()
+        report.reports().filter_map(|own| own.maintenance.as_ref()?.backup_at).chain(self.backups.last_at).max()
     }
 }
 

@@ -1,6 +1,6 @@
 //! Coordinates the replacement of the cluster's secret and certificate authority after the removal of a machine.
 //!
-//! The removed machine can read the vault until the end. So each machine that stays publishes a public key, and the new
+//! The removed machine can read the cluster metadata until the end. So each machine that stays publishes a public key, and the new
 //! secret and authority are stored only encrypted to those keys. The machines then switch in five [`Step`]s. None takes a
 //! step before all have finished the previous one, so any two of them can talk to each other at all times.
 //!
@@ -9,8 +9,8 @@
 //!
 //! Not here: the files and the encryption (`lockstep_setup::rotation`).
 
-use crate::service::vault::Vaulted;
-use lockstep_chat::VaultName;
+use crate::service::metadata::ClusterMetadata;
+use lockstep_chat::MetadataName;
 use lockstep_protocol::ids::ClusterId;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -80,8 +80,8 @@ pub struct Rotation {
     participants: Vec<Participant>,
 }
 
-impl Vaulted for Rotation {
-    const NAME: VaultName = VaultName::Rotation;
+impl ClusterMetadata for Rotation {
+    const NAME: MetadataName = MetadataName::Rotation;
 }
 
 impl Rotation {

@@ -1,23 +1,23 @@
 //! The settings of the whole team. Only an operator's command changes them, and a value in a machine's own file wins.
 
-use crate::service::vault::Vaulted;
-use crate::upkeep::file_limits::{FileLimits, RefusedUpload};
-use lockstep_chat::VaultName;
+use crate::maintenance::file_limits::{FileLimits, RefusedUpload};
+use crate::service::metadata::ClusterMetadata;
+use lockstep_chat::MetadataName;
 use lockstep_outgoing::Secret;
 use lockstep_outgoing::mail::Server;
-use lockstep_repository::{Place, PublicKey};
+use lockstep_repository::{BackupLocation, PublicKey};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub const FILES: &str = "files";
 pub const MAIL: &str = "mail";
 pub const ALLOWED_HOSTS: &str = "allowed-hosts";
-/// More changes within one round of the bulletins would lose their messages, but not their entries in the audit trail.
+/// More changes within one round of the admin notifications would lose their messages, but not their entries in the audit trail.
 const CHANGES_KEPT: usize = 20;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupPlan {
-    pub place: Place,
+    pub place: BackupLocation,
     pub key: PublicKey,
     /// In UTC.
     pub hour: u8,
@@ -50,12 +50,12 @@ pub struct TeamSettings {
     pub changes: BTreeMap<u64, String>,
 }
 
-impl Vaulted for TeamSettings {
-    const NAME: VaultName = VaultName::Settings;
+impl ClusterMetadata for TeamSettings {
+    const NAME: MetadataName = MetadataName::Settings;
 }
 
 impl TeamSettings {
-    pub fn folder_id(&self, place: &Place) -> Option<u64> {
+    pub fn folder_id(&self, place: &BackupLocation) -> Option<u64> {
         self.folder_ids.get(&place.to_string()).copied()
     }
 

@@ -71,7 +71,7 @@ impl CallPort {
             names.extend(own.map(|ip| SocketAddr::new(ip, bound.port()).to_string()));
         }
 
-        // Two slow lookups in turn would outlast the patience of the media process.
+        // Two slow lookups in turn would outlast the timeout of the media process.
         let (direct, mut web) = tokio::join!(resolve(&names), resolve(&self.web_given));
         if let Some(port) = self.web_port
             && self.web_given.is_empty()

@@ -84,10 +84,10 @@ impl Child {
         Ok(child)
     }
 
-    /// Whether it has been silent for longer than `patience`, without being busy.
-    pub(super) fn hangs(&self, patience: Duration) -> bool {
+    /// Whether it has been silent for longer than `timeout`, without being busy.
+    pub(super) fn hangs(&self, timeout: Duration) -> bool {
         let silence = self.heard_at.elapsed();
-        if silence <= patience {
+        if silence <= timeout {
             return false;
         }
 

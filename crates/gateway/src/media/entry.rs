@@ -6,7 +6,7 @@ use crate::headers;
 use crate::signals::calls::{Applicant, Presence, Reply, Request, Welcome};
 use crate::state::ClientApi;
 use lockstep_chat::{
-    By, CallPlace, CallRefusal, CallService, ChannelName, Invalid, Label, Post, PostPart, ReadCallToJoin, Refusal,
+    By, CallLocation, CallRefusal, CallService, ChannelName, Invalid, Label, Post, PostPart, ReadCallToJoin, Refusal,
     RichPost, RunningCall, SteerCall, Steering, Text,
 };
 use lockstep_protocol::ids::Timestamp;
@@ -51,7 +51,7 @@ fn lost_race(written: Result<impl Sized, ServiceError>) -> Result<(), ApiError> 
 }
 
 impl Entry<'_> {
-    pub async fn enter(&self) -> Result<(CallPlace, Welcome), ApiError> {
+    pub async fn enter(&self) -> Result<(CallLocation, Welcome), ApiError> {
         let mut has_chosen = false;
         for _ in 0..ATTEMPTS_MAX {
             let read = ReadCallToJoin { channel: self.channel.clone() };
@@ -125,7 +125,7 @@ async fn admit(
     api: &ClientApi,
     own: &Presence,
     server: Label,
-    call: Option<CallPlace>,
+    call: Option<CallLocation>,
     applicant: Applicant,
 ) -> Result<Welcome, ApiError> {
     let is_own = own.server == server;

@@ -10,7 +10,7 @@ use crate::error::ServiceError;
 use crate::signals::calls::HAND_OVER_MAX;
 use crate::state::ClientApi;
 use futures_util::future::join_all;
-use lockstep_chat::{CallPlace, CallRefusal, Label, Refusal, SteerCall, Steering};
+use lockstep_chat::{CallLocation, CallRefusal, Label, Refusal, SteerCall, Steering};
 use lockstep_protocol::operation::OperationError;
 use std::cell::RefCell;
 use std::time::Duration;
@@ -54,7 +54,7 @@ impl HandOver<'_> {
         sleep(LAST_NOTICE).await;
     }
 
-    async fn move_all(&self, places: &[CallPlace]) {
+    async fn move_all(&self, places: &[CallLocation]) {
         let Some(server) = self.substitute().await else {
             log::info!("calls: no other gateway can take the calls; the pages will wait for one");
             return;
@@ -81,7 +81,7 @@ impl HandOver<'_> {
     }
 
     /// Returns whether the call has left this server, also by the write of a rival.
-    async fn move_one(&self, place: &CallPlace, server: &Label) -> bool {
+    async fn move_one(&self, place: &CallLocation, server: &Label) -> bool {
         let write = SteerCall { place: place.clone().into(), steering: Steering::MoveTo(server.clone()).into() };
 
         for _ in 0..ATTEMPTS_MAX {

@@ -10,9 +10,9 @@ use crate::signals::calls::{Applicant, Asked, Presence, REQUESTS_MAX, Reply, Req
 use crate::state::ClientApi;
 use futures_util::future::{OptionFuture, join_all};
 use futures_util::stream::{self, StreamExt};
-use lockstep_chat::{CallPlace, CallRefusal, Label, ReadHosting, SteerCall, Steering};
+use lockstep_chat::{CallLocation, CallRefusal, Label, ReadHosting, SteerCall, Steering};
 use lockstep_media::control::{Admission, BEAT, CallKey, Instruction, Report, SILENCE_MAX, SessionId};
-use lockstep_protocol::walls::{self, Wall};
+use lockstep_protocol::panic_boundaries::{self, PanicBoundary};
 use std::cell::RefCell;
 use std::collections::HashMap;
 use std::path::Path;
@@ -53,7 +53,7 @@ pub async fn run(api: Arc<ClientApi>, name: Label, port: CallPort) {
     let Some(mut inbox) = api.media.take_inbox() else { return };
 
     // A panic drops the seats and the media process. The pages then connect again, as after a crash of that process.
-    while Wall::Job.around(pin!(host_calls(&api, name.clone(), port.clone(), &mut inbox))).await.is_err() {
+    while PanicBoundary::Job.around(pin!(host_calls(&api, name.clone(), port.clone(), &mut inbox))).await.is_err() {
         sleep(BEAT).await;
     }
 }
@@ -135,7 +135,7 @@ impl Shared<'_> {
 
     /// Finds calls that no page has brought back. Its roll call also keeps all servers ready while any call runs.
     async fn sweep(&self) {
-        let mut missed = HashMap::<CallPlace, u32>::new();
+        let mut missed = HashMap::<CallLocation, u32>::new();
         loop {
             sleep(SWEEP_INTERVAL).await;
             let read = ReadHosting { server: None, people: Vec::new() };
@@ -260,7 +260,7 @@ impl Host<'_> {
     }
 
     async fn answer(&mut self, request: Request, reply_to: oneshot::Sender<Reply>) {
-        walls::plant("call", &request);
+        panic_boundaries::plant("call", &request);
         if matches!(request, Request::Attendance(Some(_))) {
             self.end_if_silent_for(SUSPECTED_AFTER);
         }
@@ -284,7 +284,7 @@ impl Host<'_> {
         let _ = reply_to.send(reply); // The caller may have given up.
     }
 
-    async fn admit(&mut self, call: Option<CallPlace>, applicant: Applicant) -> Result<SessionId, CallRefusal> {
+    async fn admit(&mut self, call: Option<CallLocation>, applicant: Applicant) -> Result<SessionId, CallRefusal> {
         let addresses = self.prepare().await.map_err(CallRefusal::Unavailable)?.addresses.clone();
         let id = call.as_ref().map(|call| call.id.0);
         let mut seats = self.shared.seats.borrow_mut();

@@ -5,7 +5,7 @@ use super::waits::Waits;
 use crate::signals::ClientId;
 use crate::signals::calls::{Applicant, Seated};
 use lockstep_chat::{
-    CALL_PEOPLE_MAX, CallPlace, CallRefusal, CallService, Caller, ChannelName, Hosting, RunningCall, SteerCall,
+    CALL_PEOPLE_MAX, CallLocation, CallRefusal, CallService, Caller, ChannelName, Hosting, RunningCall, SteerCall,
     Steering,
 };
 use lockstep_media::control::{Instruction, SessionId};
@@ -20,7 +20,7 @@ struct Seat {
     caller: Caller,
     client: ClientId,
     /// `None` for a test of the port.
-    call: Option<CallPlace>,
+    call: Option<CallLocation>,
     /// Whether the person has been connected to this call.
     has_entered: bool,
     is_reachable: bool,
@@ -67,7 +67,7 @@ impl Seats {
     }
 
     /// Returns the calls to move. From now on, a seat outlasts the move of its call.
-    pub(super) fn begin_hand_over(&mut self) -> Vec<CallPlace> {
+    pub(super) fn begin_hand_over(&mut self) -> Vec<CallLocation> {
         self.is_handing_over = true;
         let places: HashSet<_> = self.all.values().filter_map(|seat| seat.call.clone()).collect();
         Vec::from_iter(places)
@@ -111,7 +111,11 @@ impl Seats {
     }
 
     /// A person has one seat, and one more for a test.
-    pub(super) fn admit(&mut self, call: Option<CallPlace>, applicant: &Applicant) -> Result<SessionId, CallRefusal> {
+    pub(super) fn admit(
+        &mut self,
+        call: Option<CallLocation>,
+        applicant: &Applicant,
+    ) -> Result<SessionId, CallRefusal> {
         let Applicant { caller, client, is_returning, .. } = applicant;
         let is_own = |seat: &Seat| seat.caller.user == caller.user && seat.call.is_some() == call.is_some();
         let old =

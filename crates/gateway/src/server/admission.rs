@@ -10,7 +10,7 @@ use crate::endpoint::Spec;
 use crate::error::ApiError;
 use crate::headers;
 use crate::http::caller;
-use crate::limits::arrivals::{Arrivals, Joined, Place};
+use crate::limits::arrivals::{Arrivals, Joined, QueueSlot};
 use crate::service::{Caller, ClientService};
 use crate::state::ClientApi;
 use actix_web::HttpRequest;
@@ -106,7 +106,7 @@ async fn wait_in_line(
     }
 }
 
-async fn hold(api: &ClientApi, mut place: Place<'_>, arrival: Arrival) -> Result<(), ApiError> {
+async fn hold(api: &ClientApi, mut place: QueueSlot<'_>, arrival: Arrival) -> Result<(), ApiError> {
     if api.arrivals.claim_ticks() {
         actix_rt::spawn(tick_until_empty(api.arrivals.clone(), api.service.clone()));
     }

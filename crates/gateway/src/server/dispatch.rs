@@ -23,7 +23,7 @@ use actix_web::http::{ConnectionType, Method, Version};
 use actix_web::{HttpRequest, HttpResponse, ResponseError, web};
 use lockstep_net::acceptor::Serving;
 use lockstep_protocol::operation::Receipt;
-use lockstep_protocol::walls::{self, Wall};
+use lockstep_protocol::panic_boundaries::{self, PanicBoundary};
 use std::pin::{Pin, pin};
 use std::sync::atomic::Ordering;
 use std::time::Instant;
@@ -33,9 +33,9 @@ pub fn configure(config: &mut web::ServiceConfig) {
     config.default_service(web::to(serve));
 }
 
-/// This outer wall is for the code that reads the path and the headers.
+/// This outer panic boundary is for the code that reads the path and the headers.
 async fn serve(site: web::Data<Site>, request: HttpRequest, body: web::Payload) -> HttpResponse {
-    let served = Wall::Request.around(pin!(answer_and_count(site, request, body))).await;
+    let served = PanicBoundary::Request.around(pin!(answer_and_count(site, request, body))).await;
     served.unwrap_or_else(|panicked| refusal(None, panicked.into()))
 }
 
@@ -46,7 +46,7 @@ async fn answer_and_count(site: web::Data<Site>, request: HttpRequest, body: web
     let found = site.routes.find(request.method(), request.path());
     let answering = pin!(answer_within_limits(&site, &request, found, body));
     let answering = pin!(caller::with_client(&site.api, &request, answering));
-    let answered = Wall::Request.try_around(answering).await;
+    let answered = PanicBoundary::Request.try_around(answering).await;
 
     let mut response = answered.unwrap_or_else(|error| refusal(found.map(|found| found.route), error));
     site.endpoints.answered(found.map(|found| found.index), response.status(), begun);
@@ -64,7 +64,7 @@ async fn answer_within_limits(
     admit(&site.api, request, route).await?;
     let response = match found {
         Some(found) => {
-            within_cpu_share(&site.api, request, found.route, pin!(answer(site, request, found, body))).await?
+            within_cpu_quota(&site.api, request, found.route, pin!(answer(site, request, found, body))).await?
         }
         None => no_route(site, request)?,
     };
@@ -90,8 +90,8 @@ fn budget(api: &ClientApi, request: &HttpRequest, route: Option<&Route>) -> Budg
     }
 }
 
-/// Runs the work of a request within its client's share of time.
-async fn within_cpu_share<T>(
+/// Runs the work of a request within its client's quota of time.
+async fn within_cpu_quota<T>(
     api: &ClientApi,
     request: &HttpRequest,
     route: &Route,
@@ -109,7 +109,7 @@ fn own_body_limit(route: &Route) -> Option<usize> {
 
 /// The checks that come before any work for a request.
 async fn admit(api: &ClientApi, request: &HttpRequest, route: Option<&Route>) -> Result<(), ApiError> {
-    walls::plant("request", request.uri());
+    panic_boundaries::plant("request", request.uri());
     api.limits.check(request, route.and_then(own_body_limit))?;
     if let Some(route) = route
         && route.spec.has_limits
@@ -129,7 +129,7 @@ async fn count(api: &ClientApi, request: &HttpRequest, route: &Route) -> Result<
     if let Some(token) = caller::unseen_token()
         && route.endpoint().is_some()
         && has_caller(&route.spec)
-        && api.rates.is_on(api.service.is_closed())
+        && api.rates.is_on(api.service.has_accounts())
     {
         // Boxed to keep the usual future small.
         return Box::pin(admission::count_unseen(api, request, &route.spec, token)).await;
@@ -241,7 +241,7 @@ async fn identify<'a>(
         Err(error) if spec.is_read() && (is_public || !has_proof()) => return Ok((Caller::default(), Some(error))),
         caller => caller?,
     };
-    // Even without a cookie: an open cluster takes anonymous uploads, and a browser sends them without a preflight.
+    // Even without a cookie: a cluster without accounts takes anonymous uploads, and a browser sends them without a preflight.
     if !spec.is_read() && (caller.needs_origin_check || !spec.is_for_any_site) {
         api.origins.refuse_cross_site(headers)?;
     }

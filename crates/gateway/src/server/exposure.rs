@@ -10,7 +10,7 @@ use std::time::Duration;
 const FILE_TIMEOUT: Duration = Duration::from_secs(1);
 
 pub(super) async fn check(api: &ClientApi, request: &HttpRequest, route: Option<&Route>) -> Result<(), ApiError> {
-    if api.service.is_closed() || route.is_some_and(|route| route.spec.is_probe) {
+    if api.service.has_accounts() || route.is_some_and(|route| route.spec.is_probe) {
         return Ok(());
     }
 

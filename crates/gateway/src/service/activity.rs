@@ -4,7 +4,7 @@
 
 use super::ClientService;
 use lockstep_chat::{Activity, RecordActivity, TokenId, UserName, keep_newest_activity};
-use lockstep_protocol::walls::lock;
+use lockstep_protocol::panic_boundaries::lock;
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;

@@ -6,7 +6,7 @@ use lockstep_chat::{
     Act, AuditEntry, AuditPage, Label, PAGE_MAX, ReadAudit, ReadAuditOf, RecordAct, TokenId, UserName,
 };
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::walls::lock_cache;
+use lockstep_protocol::panic_boundaries::lock_cache;
 use std::net::IpAddr;
 use std::sync::Mutex;
 use std::time::{Duration, Instant};

@@ -2,7 +2,7 @@
 //!
 //! A request alone costs the cluster a round of messages, and perhaps a flush. Requests at the same moment share both.
 
-use lockstep_protocol::walls::lock_cache;
+use lockstep_protocol::panic_boundaries::lock_cache;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;

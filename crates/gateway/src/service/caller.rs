@@ -105,7 +105,7 @@ impl ClientService {
         }
     }
 
-    /// Checks that the caller may see the cluster's state. A closed cluster requires a proof, and no guest may. If no
+    /// Checks that the caller may see the cluster's state. A cluster with accounts requires a proof, and no guest may. If no
     /// primary answers within `TIMEOUT`, a sign-in proxy's user or any cached token is enough, even a revoked token.
     pub async fn may_see_cluster(&self, caller: &Caller<'_>) -> Result<(), ApiError> {
         let asked = tokio::time::timeout(TIMEOUT, self.read(caller.attach_or_anonymous(ReadAccess)?)).await;
@@ -118,7 +118,7 @@ impl ClientService {
             Ok(Err(_)) | Err(_) => match caller.proof {
                 Proof::Token(hash) => self.known_token(&hash).is_some(),
                 Proof::Gateway => true,
-                _ => !self.is_closed(),
+                _ => !self.has_accounts(),
             },
         };
         if is_known { Ok(()) } else { Err(Refusal::Unauthenticated.into()) }

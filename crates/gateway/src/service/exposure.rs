@@ -28,7 +28,7 @@ impl Exposure {
 
     /// Fails if the cluster has no accounts, and must not serve this client. Waits through a failover.
     pub async fn admit(self, service: &ClientService, client: Option<IpAddr>) -> Result<(), ApiError> {
-        if service.is_closed() || self.allows(client) {
+        if service.has_accounts() || self.allows(client) {
             return Ok(());
         }
         Box::pin(self.ask_primary(service)).await // Boxed to keep the usual future small.
@@ -42,15 +42,15 @@ impl Exposure {
             return Err(ApiError::AccountsNeeded);
         }
 
-        service.refresh_is_closed().await; // Spares later requests these reads.
+        service.refresh_has_accounts().await; // Spares later requests these reads.
         Ok(())
     }
 }
 
 pub async fn turn_accounts_on(service: &ClientService) -> Result<(), ServiceError> {
-    if !service.read(ReadAccess).await?.is_closed {
+    if !service.read(ReadAccess).await?.has_accounts {
         service.write_as_operator(CloseCluster {}).await?;
-        service.refresh_is_closed().await;
+        service.refresh_has_accounts().await;
     }
     Ok(())
 }

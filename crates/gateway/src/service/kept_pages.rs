@@ -13,7 +13,7 @@ use bytes::Bytes;
 use lockstep_actors::memory;
 use lockstep_chat::{Caller, ConditionalPage, Found, MessagePage, PageHash, PageQuery, ReadPageUnlessKnown};
 use lockstep_protocol::operation::Receipt;
-use lockstep_protocol::walls::lock_cache;
+use lockstep_protocol::panic_boundaries::lock_cache;
 use quick_cache::Weighter;
 use quick_cache::unsync::Cache;
 use std::sync::atomic::{AtomicBool, Ordering};

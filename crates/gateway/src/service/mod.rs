@@ -12,7 +12,9 @@ mod caller;
 pub mod exposure;
 pub mod files;
 pub mod groups;
+pub mod job_failures;
 mod kept_pages;
+pub mod metadata;
 pub mod namesakes;
 pub mod operator;
 pub mod own_bot;
@@ -21,19 +23,17 @@ pub mod positions;
 mod recent;
 mod renames;
 mod restrictions;
-mod seal_key;
-pub mod setbacks;
 pub mod suspensions;
+mod token_key;
 pub mod tokens;
-pub mod vault;
 pub mod webhook_account;
 
 pub use caller::{Asked, Caller};
 
 use crate::error::ServiceError;
 use crate::limits::event_bytes::{self, EventBytesLimit};
+use crate::limits::fair_queues::FairQueues;
 use crate::limits::read_permits::{ReadPermits, counted_in_full};
-use crate::limits::turns::Turns;
 use crate::service::files::Shortage;
 use crate::service::pages::{Pages, QueryResult, ReadResult, Reading};
 use crate::service::positions::Positions;
@@ -46,7 +46,7 @@ use lockstep_outgoing::http::Policy;
 use lockstep_protocol::change::Change;
 use lockstep_protocol::ids::{ClusterId, ViewNumber};
 use lockstep_protocol::operation::{Answer, Operation, OperationError, Receipt, ScopedKey};
-use lockstep_protocol::walls::lock_cache;
+use lockstep_protocol::panic_boundaries::lock_cache;
 use std::pin::pin;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
@@ -61,15 +61,15 @@ pub struct ClientService {
     kept_pages: Arc<kept_pages::KeptPages>,
     read_permits: Arc<ReadPermits>,
     is_leaving: Arc<AtomicBool>,
-    /// Whether the cluster is known to be closed. A closed cluster is never opened again.
-    is_closed: Arc<AtomicBool>,
+    /// Whether the cluster is known to be closed. A cluster with accounts is never opened again.
+    has_accounts: Arc<AtomicBool>,
     /// Whether the cluster is known to find word forms (`compat/v13.rs`).
     pub(crate) has_stemmer: Arc<AtomicBool>,
     pub tokens: Tokens,
-    pub setbacks: setbacks::Ledger,
+    pub job_failures: job_failures::Ledger,
     pub(crate) positions: Positions,
     event_bytes: EventBytesLimit,
-    pub(crate) turns: Arc<Turns>,
+    pub(crate) fair_queues: Arc<FairQueues>,
     pub batcher: batcher::Batcher,
     recent: recent::RecentReport,
     unique_names: namesakes::UniqueNames,
@@ -86,7 +86,7 @@ pub(crate) const BROKEN_PEER: ServiceError =
 
 /// The pause between retries in `learn_access`.
 const LEARN_PAUSE: Duration = Duration::from_secs(5);
-/// How long `learn_closed` waits. The page and the cluster's state must also load while there is no primary.
+/// How long `learn_of_accounts` waits. The page and the cluster's state must also load while there is no primary.
 const LEARN_TIMEOUT: Duration = Duration::from_secs(1);
 /// `while_fit` waits in steps of this length.
 const FIT_STEP: Duration = Duration::from_secs(1);
@@ -100,17 +100,17 @@ impl ClientService {
             kept_pages: Arc::default(),
             read_permits: Arc::default(),
             is_leaving: Arc::default(),
-            is_closed: Arc::default(),
+            has_accounts: Arc::default(),
             has_stemmer: Arc::default(),
             tokens: Tokens::new(sessions),
             positions: Positions::default(),
             event_bytes: EventBytesLimit::default(),
-            turns: Arc::default(),
+            fair_queues: Arc::default(),
             batcher: Default::default(),
             recent: Default::default(),
             unique_names: Default::default(),
             restrictions: Default::default(),
-            setbacks: Default::default(),
+            job_failures: Default::default(),
             activity: Default::default(),
             cluster_id: Arc::default(),
             shortage: Arc::default(),
@@ -143,7 +143,7 @@ impl ClientService {
     /// Not generic, so that it is compiled once.
     async fn execute_for_client(&self, operation: Operation) -> Result<(Outcome, Receipt), ServiceError> {
         let permit = self.event_bytes.acquire(&operation).await;
-        let _turn = self.turns.of_request(&operation.owner.user, operation.proof).await?;
+        let _turn = self.fair_queues.of_request(&operation.owner.user, operation.proof).await?;
         let (outcome, receipt) = self.execute_by_any_name(operation).await?;
         if let Some(permit) = permit {
             event_bytes::release(permit, &outcome);
@@ -162,7 +162,7 @@ impl ClientService {
                 let failure = ServiceError::Operation(error);
                 if failure.is_unauthenticated() {
                     // The cluster may just have been closed. Boxed to keep the usual future small.
-                    Box::pin(self.refresh_is_closed()).await;
+                    Box::pin(self.refresh_has_accounts()).await;
                 }
                 Err(failure)
             }
@@ -212,15 +212,15 @@ impl ClientService {
 
     async fn ask(&self, query: Query) -> ReadResult {
         let _turn = match query.split().0 {
-            Some(caller) => self.turns.of_request(&caller.user, caller.proof).await?,
+            Some(caller) => self.fair_queues.of_request(&caller.user, caller.proof).await?,
             None => None,
         };
 
         match self.gateway.call(ClientRequest::Read(query.clone())).await {
             Answer::Read(found, receipt) => {
                 if matches!(query.split().1, Query::Access(_)) {
-                    let is_closed = ReadAccess::decode(found.clone()).is_some_and(|access| access.is_closed);
-                    self.is_closed.fetch_or(is_closed, Ordering::Relaxed);
+                    let has_accounts = ReadAccess::decode(found.clone()).is_some_and(|access| access.has_accounts);
+                    self.has_accounts.fetch_or(has_accounts, Ordering::Relaxed);
                 }
                 Ok(Arc::new(QueryResult::new(found, receipt)))
             }
@@ -228,7 +228,7 @@ impl ClientService {
                 let failure = ServiceError::Operation(error);
                 let has_proof = query.split().0.is_some_and(|caller| caller.proof != Proof::Claimed);
                 if failure.is_unauthenticated() && !has_proof && needs_no_account(query.split().1) {
-                    self.is_closed.store(true, Ordering::Relaxed);
+                    self.has_accounts.store(true, Ordering::Relaxed);
                 }
                 Err(failure)
             }
@@ -243,22 +243,22 @@ impl ClientService {
         }
     }
 
-    /// Like `refresh_is_closed`, but does not wait for a failover.
-    pub async fn learn_closed(&self) -> bool {
-        self.is_closed() || tokio::time::timeout(LEARN_TIMEOUT, self.refresh_is_closed()).await.unwrap_or(false)
+    /// Like `refresh_has_accounts`, but does not wait for a failover.
+    pub async fn learn_of_accounts(&self) -> bool {
+        self.has_accounts() || tokio::time::timeout(LEARN_TIMEOUT, self.refresh_has_accounts()).await.unwrap_or(false)
     }
 
     /// Whether the cluster is closed now. An open one may have been closed since it was asked last.
-    pub async fn refresh_is_closed(&self) -> bool {
-        if !self.is_closed() {
+    pub async fn refresh_has_accounts(&self) -> bool {
+        if !self.has_accounts() {
             let _ = self.ask(ReadAccess.into()).await; // Without an answer, the cached state applies.
         }
-        self.is_closed()
+        self.has_accounts()
     }
 
     /// Whether the cluster is known to be closed.
-    pub fn is_closed(&self) -> bool {
-        self.is_closed.load(Ordering::Relaxed)
+    pub fn has_accounts(&self) -> bool {
+        self.has_accounts.load(Ordering::Relaxed)
     }
 
     /// The cluster as the gateway sees it now.

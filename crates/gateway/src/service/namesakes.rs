@@ -6,7 +6,7 @@
 use super::ClientService;
 use crate::error::ApiError;
 use lockstep_chat::{By, Caller, ChannelName, Invalid, PostPart, Proof, ReadNamesakes};
-use lockstep_protocol::walls::lock_cache;
+use lockstep_protocol::panic_boundaries::lock_cache;
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};

@@ -30,7 +30,7 @@ impl ClientService {
     }
 
     /// A direct message from the bot. A repeat with the same `occasion` posts nothing new.
-    pub async fn tell_once(&self, user: &UserName, occasion: &str, text: Text) -> Result<(), ServiceError> {
+    pub async fn notify_once(&self, user: &UserName, occasion: &str, text: Text) -> Result<(), ServiceError> {
         let channel = self.open_with_own_bot(user).await?;
         let key = IdempotencyKey::new(&format!("{occasion}-{channel}"));
         let key = key.map_err(|_| ServiceError::Internal("the occasion of a message does not fit into a key"))?;

@@ -11,7 +11,7 @@ use crate::error::{ApiError, ServiceError};
 use bytes::Bytes;
 use lockstep_chat::{Found, Query, TypedRead};
 use lockstep_protocol::operation::Receipt;
-use lockstep_protocol::walls::lock_cache;
+use lockstep_protocol::panic_boundaries::lock_cache;
 use std::collections::HashMap;
 use std::marker::PhantomData;
 use std::mem::take;

@@ -16,7 +16,7 @@ use lockstep_chat::{
 };
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
-use lockstep_protocol::walls::lock;
+use lockstep_protocol::panic_boundaries::lock;
 use queue::{Next, Queue};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -127,7 +127,7 @@ impl ClientService {
         }
 
         if results.iter().any(|result| result.as_ref().is_err_and(ServiceError::is_unauthenticated)) {
-            self.learn_closed().await; // The cluster may just have been closed.
+            self.learn_of_accounts().await; // The cluster may just have been closed.
         }
         results
     }

@@ -6,7 +6,7 @@
 use super::ClientService;
 use futures_util::future::{BoxFuture, FutureExt, Shared};
 use lockstep_actors::gateway::ClusterReport;
-use lockstep_protocol::walls::lock_cache;
+use lockstep_protocol::panic_boundaries::lock_cache;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 use tokio::time::sleep_until;

@@ -7,7 +7,7 @@ use super::ClientService;
 use crate::error::ServiceError;
 use lockstep_chat::{ReadRestrictions, Restrictions};
 use lockstep_protocol::ids::{Index, ViewNumber};
-use lockstep_protocol::walls::lock;
+use lockstep_protocol::panic_boundaries::lock;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 

@@ -13,7 +13,7 @@ use lockstep_actors::wall_clock::now;
 use lockstep_chat::{Proof, ReadToken, RecordTokenUse, Refusal, Token, TokenHash, TokenKind, UserName};
 use lockstep_parse::instants::HOUR_US;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::walls::lock_cache;
+use lockstep_protocol::panic_boundaries::lock_cache;
 use std::collections::HashMap;
 use std::future::pending;
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -168,7 +168,7 @@ impl ClientService {
     /// Reads a token from the cluster. This does not count as a use.
     pub async fn stored_token(&self, hash: TokenHash) -> Result<Token, ServiceError> {
         let token = self.read(ReadToken { hash }).await?;
-        self.refresh_is_closed().await; // Refreshes `is_closed`, which turns on the default rate limit.
+        self.refresh_has_accounts().await; // Refreshes `has_accounts`, which turns on the default rate limit.
         Ok(token)
     }
 

@@ -1,8 +1,8 @@
-//! The signals of apps: requests to a socket at any gateway, changes of the records of seals, and notices for a person.
+//! The signals of apps: requests to a socket at any gateway, changes of the records of encrypted tokens, and notices for a person.
 //!
 //! Unlike presence, they are sent at once, and none replaces another.
 
-use super::seal_records::{SealRecords, Serial, Step, Surface, Verdict};
+use super::token_records::{Serial, Step, Surface, TokenRecords, Verdict};
 use super::{ClientId, Notice, Signal, Signals, State, packet};
 use crate::error::{ApiError, ServiceError};
 use lockstep_actors::gateway::GatewayHandle;
@@ -86,7 +86,7 @@ pub(super) enum AppSignal {
 
 #[derive(Default)]
 pub(super) struct Apps {
-    seal_records: SealRecords,
+    token_records: TokenRecords,
     /// The sockets at all gateways, with their last announcement.
     sockets: BTreeMap<Serial, (UserName, Instant)>,
     own_sockets: BTreeMap<Serial, mpsc::Sender<(u64, SocketRequest)>>,
@@ -136,15 +136,15 @@ impl State {
             AppSignal::Reply { call, reply } => answer(&mut apps.replies, call, reply),
             AppSignal::Step { call, step, shown } => {
                 let app = if let Step::Put { surface, .. } = &step { Some(surface.app.clone()) } else { None };
-                let verdict = apps.seal_records.apply(step);
+                let verdict = apps.token_records.apply(step);
                 if verdict == Verdict::Done
                     && let Some(Shown { user, client, json }) = shown
                 {
-                    clients.tell(&Notice::OfApp { app, user, client, json: json.into() });
+                    clients.notify(&Notice::OfApp { app, user, client, json: json.into() });
                 }
                 answer(&mut apps.verdicts, call, verdict);
             }
-            AppSignal::AppsChanged => clients.tell(&Notice::AppsChanged),
+            AppSignal::AppsChanged => clients.notify(&Notice::AppsChanged),
         }
     }
 }
@@ -181,8 +181,8 @@ impl Signals {
     /// Applies a step at all gateways. If it is done, they pass `shown` on.
     pub async fn agree(&self, step: Step, shown: Option<Shown>) -> Result<Verdict, ApiError> {
         let call = fastrand::u64(..);
-        let (tell, verdict) = oneshot::channel();
-        self.state().apps.verdicts.insert(call, tell);
+        let (notify, verdict) = oneshot::channel();
+        self.state().apps.verdicts.insert(call, notify);
         self.relay(AppSignal::Step { call, step, shown });
         let verdict = timeout(STEP_TIMEOUT, verdict).await.ok().and_then(Result::ok);
         verdict.ok_or_else(|| ServiceError::Operation(OperationError::Overloaded).into())
@@ -191,7 +191,7 @@ impl Signals {
     /// The newest open surface that fits.
     pub async fn surface(&self, fits: impl Fn(&Surface) -> bool) -> Result<Option<Surface>, ApiError> {
         self.agree(Step::CatchUp, None).await?;
-        Ok(self.state().apps.seal_records.open_surfaces().find(|surface| fits(surface)).cloned())
+        Ok(self.state().apps.token_records.open_surfaces().find(|surface| fits(surface)).cloned())
     }
 
     pub fn apps_changed(&self) {
@@ -208,8 +208,8 @@ impl Signals {
     /// `None` if no reply comes in time. The socket may have got the request.
     pub async fn ask_socket(&self, socket: Serial, request: SocketRequest, wait_max: Duration) -> Option<SocketReply> {
         let call = fastrand::u64(..);
-        let (tell, reply) = oneshot::channel();
-        self.state().apps.replies.insert(call, tell);
+        let (notify, reply) = oneshot::channel();
+        self.state().apps.replies.insert(call, notify);
         let is_own = self.state().apps.own_sockets.contains_key(&socket);
         self.pass(is_own, AppSignal::Request { socket, call, request });
         timeout(wait_max, reply).await.ok()?.ok()

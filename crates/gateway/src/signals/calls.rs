@@ -2,10 +2,10 @@
 
 use super::ClientId;
 use super::call_figures::Figures;
-use lockstep_chat::{CallPlace, CallRefusal, Caller, Label, UserName};
+use lockstep_chat::{CallLocation, CallRefusal, Caller, Label, UserName};
 use lockstep_net::acceptor::WebPort;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::walls::lock;
+use lockstep_protocol::panic_boundaries::lock;
 use serde::{Deserialize, Serialize};
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
@@ -41,7 +41,7 @@ pub(crate) enum Request {
     /// It may name a call, for `Presence::is_reached`.
     Attendance(Option<Timestamp>),
     /// Only this server answers. Without a call, the connection is a test of the port.
-    Admit { server: Label, call: Option<CallPlace>, applicant: Box<Applicant> },
+    Admit { server: Label, call: Option<CallLocation>, applicant: Box<Applicant> },
     /// Only a server that objects answers. A gateway that cannot decode it ignores it.
     Seated(Seated),
 }
@@ -120,8 +120,8 @@ impl Media {
 
     /// `None` if the request is for another server, or if the media process ends meanwhile.
     pub(crate) async fn ask(&self, request: Request) -> Option<Reply> {
-        let (tell, reply) = oneshot::channel();
-        self.requests.try_send((request, tell)).ok()?;
+        let (notify, reply) = oneshot::channel();
+        self.requests.try_send((request, notify)).ok()?;
         reply.await.ok()
     }
 }

@@ -151,7 +151,7 @@ impl Clients {
         gone
     }
 
-    pub(super) fn tell(&self, notice: &Notice) {
+    pub(super) fn notify(&self, notice: &Notice) {
         let (topic, except) = match notice {
             Notice::Presence { user, .. } => (self.hasher.hash_one(user), None),
             Notice::Typing { user, channel, .. } => (self.of_channel(channel), Some(user)),
@@ -166,7 +166,7 @@ impl Clients {
         self.send(self.receivers.by_topic.of(topic), except, notice);
     }
 
-    pub(super) fn tell_one(&self, (user, id): (&UserName, ClientId), notice: &Notice) {
+    pub(super) fn notify_one(&self, (user, id): (&UserName, ClientId), notice: &Notice) {
         let client = self.by_user.get(user).and_then(|all| all.get(&id));
         self.send(client.iter().map(|client| &client.number), None, notice);
     }

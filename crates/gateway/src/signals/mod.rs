@@ -10,20 +10,20 @@ mod clients;
 mod notices;
 mod packet;
 mod questions;
-mod seal_records;
 mod statuses;
+mod token_records;
 
 pub use apps::{Repeat, Shown, SocketLine, SocketReply, SocketRequest};
 pub use clients::{ClientId, Interest};
 pub use notices::Notice;
-pub use seal_records::{Serial, Step, Surface, Verdict};
-pub use statuses::{AgentStatus, Prompt, StatusPlace};
+pub use statuses::{AgentStatus, Prompt, StatusLocation};
+pub use token_records::{Serial, Step, Surface, Verdict};
 
 use clients::{ACTIVE_FOR, Clients};
 use lockstep_actors::gateway::{GatewayHandle, SIGNAL_WAIT, SignalCursor};
 use lockstep_chat::{ChannelName, JobName, UserName};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::walls::{self, Wall, lock_or_repair};
+use lockstep_protocol::panic_boundaries::{self, PanicBoundary, lock_or_repair};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -58,7 +58,7 @@ enum Topic {
     Active(UserName),
     Typing(UserName),
     Holds(JobName),
-    Status(StatusPlace),
+    Status(StatusLocation),
 }
 
 #[derive(Default)]
@@ -79,7 +79,7 @@ struct State {
 
 impl State {
     fn hear(&mut self, gateway: u64, signal: Signal, now: Instant) {
-        walls::plant("signal", &signal);
+        panic_boundaries::plant("signal", &signal);
         match signal {
             Signal::Active(user, is_active) => {
                 let was_active = self.active.contains_key(&user);
@@ -89,10 +89,10 @@ impl State {
                 let is_active = !gateways.is_empty();
                 self.active.extend(is_active.then(|| (user.clone(), gateways)));
                 if is_active != was_active {
-                    self.clients.tell(&Notice::Presence { user, is_active });
+                    self.clients.notify(&Notice::Presence { user, is_active });
                 }
             }
-            Signal::Typing(user, channel, thread) => self.clients.tell(&Notice::Typing { user, channel, thread }),
+            Signal::Typing(user, channel, thread) => self.clients.notify(&Notice::Typing { user, channel, thread }),
             Signal::Holds(job, lease) => drop(self.heartbeats.insert(job, (lease, self.listened))),
             Signal::App(signal) => self.hear_of_app(*signal),
             Signal::Exchange(exchange) => self.questions.hear(exchange),
@@ -143,7 +143,7 @@ impl Default for Signals {
 }
 
 impl Signals {
-    /// After a panic, presence and statuses are cleared. Connections, heartbeats and the use counts of seals stay,
+    /// After a panic, presence and statuses are cleared. Connections, heartbeats and the use counts of encrypted tokens stay,
     /// because they must not be forgotten.
     fn state(&self) -> MutexGuard<'_, State> {
         lock_or_repair(&self.0.state, |state| {
@@ -220,7 +220,7 @@ impl Signals {
         let sweep = async {
             loop {
                 sleep(SWEEP_INTERVAL).await;
-                let _ = Wall::Stream.catch(|| self.state().sweep(Instant::now())); // The next sweep does the rest.
+                let _ = PanicBoundary::Stream.catch(|| self.state().sweep(Instant::now())); // The next sweep does the rest.
                 self.0.has_unsent.notify_one();
             }
         };
@@ -230,7 +230,7 @@ impl Signals {
     fn hear_all(&self, gateway: u64, signals: Vec<Signal>) {
         // The lock is free between two signals, so that no request waits for a long packet.
         for signal in signals {
-            let _ = Wall::Stream.catch(|| self.state().hear(gateway, signal, Instant::now())); // Signals may be lost.
+            let _ = PanicBoundary::Stream.catch(|| self.state().hear(gateway, signal, Instant::now())); // Signals may be lost.
         }
     }
 

@@ -6,7 +6,7 @@ use bytestring::ByteString;
 use futures_util::task::AtomicWaker;
 use lockstep_chat::{ChannelName, UserName};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::walls::lock_cache;
+use lockstep_protocol::panic_boundaries::lock_cache;
 use std::future::poll_fn;
 use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
 use std::sync::{Arc, Mutex};

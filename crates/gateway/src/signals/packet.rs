@@ -33,7 +33,7 @@ mod tests {
     use crate::signals::Serial;
 
     #[test]
-    fn the_user_of_a_seal_travels_behind_the_released_bytes() {
+    fn the_user_of_a_token_travels_behind_the_released_bytes() {
         const RELEASED: [u8; 9] = [0, 1, 3, 3, 9, 1, 7, 5, 0];
         let ada = UserName::new("ada").ok();
         let step = Step::Use { id: Serial(7), uses_max: 5, user: ada.clone() };

@@ -18,7 +18,7 @@ const STATUSES: Capacity = Capacity { entries_max: 30, share: 2 };
 
 /// An agent in a thread.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct StatusPlace {
+pub struct StatusLocation {
     pub channel: ChannelName,
     /// `None` for the conversation itself.
     pub thread: Option<Timestamp>,
@@ -33,12 +33,12 @@ pub struct Prompt {
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct AgentStatus {
-    pub place: StatusPlace,
+    pub place: StatusLocation,
     pub text: Option<Label>,
     pub prompts: Vec<Prompt>,
 }
 
-type OfConversation = FairMap<UserName, StatusPlace, (Arc<AgentStatus>, Instant)>;
+type OfConversation = FairMap<UserName, StatusLocation, (Arc<AgentStatus>, Instant)>;
 
 #[derive(Default)]
 pub(super) struct Statuses(BTreeMap<ChannelName, OfConversation>);
@@ -61,19 +61,19 @@ impl State {
             let agent = status.place.user.clone();
             all.insert_within(STATUSES, agent, status.place.clone(), (status.clone(), now + STATUS_LIFE));
         }
-        self.clients.tell(&Notice::Status { status, lasts: STATUS_LIFE });
+        self.clients.notify(&Notice::Status { status, lasts: STATUS_LIFE });
     }
 
     pub(super) fn repeat_statuses(&self, client: (&UserName, ClientId), channel: &ChannelName) {
         for (status, ends_at) in self.statuses.0.get(channel).into_iter().flat_map(FairMap::values) {
             let lasts = ends_at.saturating_duration_since(Instant::now());
-            self.clients.tell_one(client, &Notice::Status { status: status.clone(), lasts });
+            self.clients.notify_one(client, &Notice::Status { status: status.clone(), lasts });
         }
     }
 }
 
 impl Signals {
-    fn status_at(&self, place: &StatusPlace) -> Option<AgentStatus> {
+    fn status_at(&self, place: &StatusLocation) -> Option<AgentStatus> {
         let state = self.state();
         let unsent = state.unsent.get(&Topic::Status(place.clone()));
         if let Some(Signal::Status(status)) = unsent {
@@ -82,7 +82,7 @@ impl Signals {
         Some((*state.statuses.0.get(&place.channel)?.get(place)?.0).clone())
     }
 
-    pub fn change_status(&self, place: StatusPlace, change: impl FnOnce(&mut AgentStatus)) {
+    pub fn change_status(&self, place: StatusLocation, change: impl FnOnce(&mut AgentStatus)) {
         let empty = AgentStatus { place: place.clone(), text: None, prompts: Vec::new() };
         let mut status = self.status_at(&place).unwrap_or(empty);
         change(&mut status);
@@ -92,7 +92,7 @@ impl Signals {
     /// An agent's reply ends its status.
     pub fn has_replied(&self, NotedMessage { message, notes }: &NotedMessage) {
         let thread = thread_of(notes).map(|(first, _)| first);
-        let place = StatusPlace { channel: message.channel.clone(), thread, user: message.user.clone() };
+        let place = StatusLocation { channel: message.channel.clone(), thread, user: message.user.clone() };
         if self.status_at(&place).is_some_and(|status| status.text.is_some()) {
             self.change_status(place, |status| status.text = None);
         }
@@ -106,7 +106,7 @@ mod tests {
     #[test]
     fn an_agent_with_many_statuses_displaces_only_its_own() {
         let signals = Signals::default();
-        let place = |thread| StatusPlace {
+        let place = |thread| StatusLocation {
             channel: ChannelName::new("general").expect("a name"),
             thread: Some(Timestamp(thread)),
             user: UserName::new(if thread == 0 { "ada" } else { "eve" }).expect("a name"),

@@ -1,7 +1,7 @@
-//! The facts about seals that change: how often one was used, and which version of a view is current.
+//! The facts about encrypted tokens that change: how often one was used, and which version of a view is current.
 //!
 //! Each gateway has a copy, and applies all steps in the order of the relay. So the copies agree without an owner.
-//! A gateway knows nothing from before its start. It then trusts the seal, as after the loss of a record.
+//! A gateway knows nothing from before its start. It then trusts the encrypted token, as after the loss of a record.
 //! Each record counts for the user who has caused it, and a full table drops from the user with the most.
 
 use super::ClientId;
@@ -62,7 +62,7 @@ pub enum Step {
     Use {
         id: Serial,
         uses_max: u8,
-        /// The person of the seal. It is no part of the released encoding, so it travels behind it (`packet.rs`).
+        /// The person of the encrypted token. It is no part of the released encoding, so it travels behind it (`packet.rs`).
         #[serde(skip)]
         user: Option<UserName>,
     },
@@ -77,20 +77,20 @@ pub enum Step {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verdict {
     Done,
-    /// The seal is used up, or the surface is closed.
+    /// The encrypted token is used up, or the surface is closed.
     Ended,
     /// The surface has this later version.
     Replaced(Serial),
 }
 
 #[derive(Default)]
-pub(super) struct SealRecords {
+pub(super) struct TokenRecords {
     uses: FairMap<Option<UserName>, Serial, u8>,
     /// The value `None` marks a closed one.
     surfaces: FairMap<Option<UserName>, Serial, Option<Surface>>,
 }
 
-impl SealRecords {
+impl TokenRecords {
     pub(super) fn apply(&mut self, step: Step) -> Verdict {
         match step {
             Step::CatchUp => {}
@@ -147,8 +147,8 @@ mod tests {
     }
 
     #[test]
-    fn a_used_seal_stays_used_during_a_flood_of_another_user() {
-        let mut records = SealRecords::default();
+    fn a_used_token_stays_used_during_a_flood_of_another_user() {
+        let mut records = TokenRecords::default();
         let mut use_once =
             |id, name: &str| records.apply(Step::Use { id: Serial(id), uses_max: 1, user: UserName::new(name).ok() });
         use_once(1, "ada");
@@ -162,7 +162,7 @@ mod tests {
     #[test]
     fn a_closed_view_outlasts_the_views_and_ephemeral_messages_of_another_user() {
         for (names, replaces) in [(["bot", "eve"], None), (["eve", "ada"], Some(Serial::NONE))] {
-            let mut records = SealRecords::default();
+            let mut records = TokenRecords::default();
             records.apply(put(1, ["bot", "ada"], None));
             records.apply(Step::Close(Serial(1)));
             for id in FLOOD {

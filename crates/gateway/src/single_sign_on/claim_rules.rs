@@ -1,7 +1,7 @@
 //! Reads a person out of the provider's claims, and applies the allowed domains and groups.
 
+use crate::maintenance::directory::SignOnOptions;
 use crate::provisioning::{label, new_group, wished_handle};
-use crate::upkeep::directory::SignOnOptions;
 use lockstep_chat::{CLAIMED_GROUPS_MAX, EmailAddress, NewGroup, Provider, Source, SubjectHash, TokenHash, Visitor};
 use lockstep_outgoing::openid::{Claims, GOOGLE};
 use lockstep_parse::names;

@@ -26,7 +26,7 @@ fn open_channel(conversation: &Conversation) -> Option<(&str, &str)> {
 }
 
 impl BulkExport {
-    fn has_walls(&self) -> bool {
+    fn has_team_boundaries(&self) -> bool {
         let people = &self.survey.people;
         let lists_bots = people.iter().any(|named| named.is_bot);
         let has_outsiders = |team: &Team| {
@@ -39,7 +39,7 @@ impl BulkExport {
 
     /// Refuses to make an imported public channel private only because the operator has forgotten a flag.
     pub(super) fn check_public(&self, links: &[ImportLink]) -> Result<(), String> {
-        if !self.has_walls() {
+        if !self.has_team_boundaries() {
             return Ok(());
         }
 
@@ -67,19 +67,19 @@ impl BulkExport {
 
     /// The names of the channels that become public, by their places in the survey.
     fn public_names(&mut self) -> BTreeMap<usize, String> {
-        let has_walls = self.has_walls();
+        let has_team_boundaries = self.has_team_boundaries();
         let mut by_name = BTreeMap::<&str, Vec<(usize, &str)>>::new();
-        let mut walled = BTreeSet::new();
+        let mut contained = BTreeSet::new();
         for (index, conversation) in self.survey.conversations.iter().enumerate() {
             let Some((team, name)) = open_channel(conversation) else { continue };
-            if has_walls && !self.is_opened(conversation) {
-                walled.insert(team);
+            if has_team_boundaries && !self.is_opened(conversation) {
+                contained.insert(team);
             } else {
                 by_name.entry(name).or_default().push((index, team));
             }
         }
 
-        for team in walled {
+        for team in contained {
             let note = format!("The open channels of the team {team} are private to its members here");
             self.state.report.notes.push(format!("{note}; --open-team {team} makes them public"));
         }

@@ -16,7 +16,7 @@ pub(super) fn team_of(key: &Label) -> Option<&str> {
 }
 
 impl BulkExport {
-    /// Teams that arrive in separate exports are walls, too, also those of another server.
+    /// Teams that arrive in separate exports are access boundaries, too, also those of another server.
     /// With `has_only_strangers`, the name of a team is no proof that it is the earlier one.
     pub(super) fn check_teams(&mut self, links: &[ImportLink], has_only_strangers: bool) -> Result<(), String> {
         let present = BTreeSet::from_iter(self.survey.teams.keys().map(String::as_str).map(short));

@@ -139,7 +139,7 @@ fn blue() -> String {
 }
 
 #[test]
-fn teams_are_walls_until_the_operator_opens_them() {
+fn teams_are_boundaries_until_the_operator_opens_them() {
     let both = red(&[blue(), user("gus", "system_guest", "red", "plans")]);
     let opened = read_after(&Run::default(), Some("red"), both.as_bytes()).expect("an export");
     let with_outsider = red(&[line("user", json!({ "username": "eve" }))]);
@@ -173,7 +173,7 @@ fn a_name_that_gains_or_loses_its_address_needs_a_confirmation() {
 }
 
 #[test]
-fn a_team_in_an_export_of_its_own_is_a_wall_too() {
+fn a_team_in_an_export_of_its_own_is_a_boundary_too() {
     let first = read(red(&[]).as_bytes());
     let second = |open_team| read_after(&first, open_team, blue().as_bytes());
 

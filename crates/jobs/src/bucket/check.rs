@@ -11,10 +11,10 @@ use tokio::time::Instant;
 
 /// Providers charge for downloads.
 const PERIOD_US: u64 = 30 * DAY_US;
-/// A piece is one request, and has at most 1 MiB.
-const PIECES_PER_S: u64 = 4;
+/// A chunk is one request, and has at most 1 MiB.
+const CHUNKS_PER_S: u64 = 4;
 /// New files wait during a step.
-const STEP_PIECES_MAX: u64 = 64;
+const STEP_CHUNKS_MAX: u64 = 64;
 const SAVE_PERIOD: Duration = Duration::from_secs(300);
 /// Between two passes, the record is read this seldom, and after each write of the team's choice.
 const IDLE_PERIOD: Duration = Duration::from_secs(600);
@@ -41,8 +41,8 @@ impl Idle {
     }
 }
 
-fn pieces_after(rest: Duration) -> u64 {
-    rest.as_secs().saturating_mul(PIECES_PER_S).min(STEP_PIECES_MAX)
+fn chunks_after(rest: Duration) -> u64 {
+    rest.as_secs().saturating_mul(CHUNKS_PER_S).min(STEP_CHUNKS_MAX)
 }
 
 /// Once the suspects are mended, only another pass can name the files that their list could not take.
@@ -79,12 +79,12 @@ impl Checker {
         choice: &BucketChoice,
         chosen_at: Timestamp,
     ) -> Result<(), BucketError> {
-        let pieces = pieces_after(self.rests_since.elapsed());
-        if pieces == 0 || self.idle.is_some_and(|idle| idle.lasts(chosen_at, Instant::now())) {
+        let chunks = chunks_after(self.rests_since.elapsed());
+        if chunks == 0 || self.idle.is_some_and(|idle| idle.lasts(chosen_at, Instant::now())) {
             return Ok(());
         }
 
-        let result = self.advance(bucket, choice, pieces).await;
+        let result = self.advance(bucket, choice, chunks).await;
         self.rests_since = Instant::now();
 
         // While files are faulty, `lockstep repair` may rewrite the record at any time.
@@ -94,7 +94,7 @@ impl Checker {
         result
     }
 
-    async fn advance(&mut self, bucket: &FileBucket, choice: &BucketChoice, pieces: u64) -> Result<(), BucketError> {
+    async fn advance(&mut self, bucket: &FileBucket, choice: &BucketChoice, chunks: u64) -> Result<(), BucketError> {
         let (stored, written_at) = self.service.read_with_time::<BucketCheck>().await?;
         if written_at != self.written_at {
             (self.check, self.written_at) = (stored.clone(), written_at);
@@ -103,19 +103,19 @@ impl Checker {
             self.check = BucketCheck { location: choice.location(), ..BucketCheck::default() };
         }
 
-        if is_due(&self.check, choice, now()) && self.read(bucket, pieces).await? {
+        if is_due(&self.check, choice, now()) && self.read(bucket, chunks).await? {
             self.check = BucketCheck::ended(choice, self.check.unlisted);
         }
 
         if self.check != stored && (self.check.next.is_none() || self.saved_at.elapsed() >= SAVE_PERIOD) {
-            self.service.replace_vault(written_at, &self.check).await?;
+            self.service.replace_metadata(written_at, &self.check).await?;
             self.saved_at = Instant::now();
         }
         Ok(())
     }
 
-    /// Returns whether the pass has ended. One faulty piece stands for its file.
-    async fn read(&mut self, bucket: &FileBucket, mut pieces: u64) -> Result<bool, BucketError> {
+    /// Returns whether the pass has ended. One faulty chunk stands for its file.
+    async fn read(&mut self, bucket: &FileBucket, mut chunks: u64) -> Result<bool, BucketError> {
         loop {
             let next = self.check.next.unwrap_or_default();
             let after = FileId(Timestamp(next.0.0.0.saturating_sub(1)));
@@ -125,13 +125,13 @@ impl Checker {
             }
 
             for manifest in &page {
-                for piece in manifest.pieces().filter(|piece| (manifest.id, piece.number) >= next) {
-                    self.check.next = Some((manifest.id, piece.number));
-                    let Some(left) = pieces.checked_sub(1) else { return Ok(false) };
-                    pieces = left;
+                for chunk in manifest.chunks().filter(|chunk| (manifest.id, chunk.number) >= next) {
+                    self.check.next = Some((manifest.id, chunk.number));
+                    let Some(left) = chunks.checked_sub(1) else { return Ok(false) };
+                    chunks = left;
 
-                    if bucket.flaw(piece).await?.is_some() {
-                        let is_listed = self.service.suspect(manifest.id, piece.number).await?;
+                    if bucket.flaw(chunk).await?.is_some() {
+                        let is_listed = self.service.suspect(manifest.id, chunk.number).await?;
                         self.check.unlisted += u64::from(!is_listed);
                         break;
                     }
@@ -148,7 +148,7 @@ mod tests {
 
     #[test]
     fn the_check_keeps_its_rate_also_after_a_long_rest() {
-        assert_eq!([900, 2_000, 3_600_000].map(|ms| pieces_after(Duration::from_millis(ms))), [0, 8, 64]);
+        assert_eq!([900, 2_000, 3_600_000].map(|ms| chunks_after(Duration::from_millis(ms))), [0, 8, 64]);
     }
 
     #[test]

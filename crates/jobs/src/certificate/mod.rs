@@ -1,4 +1,4 @@
-//! The certificates that gateways share in the vault. The first gateway that finds the one for its host due orders it.
+//! The certificates that gateways share in the cluster metadata. The first gateway that finds the one for its host due orders it.
 //!
 //! A gateway shows the certificates of all hosts, so machines can change their name one by one. It renews those of its
 //! former names until they expire. Once its own name has a certificate, it sends browsers from the former names there.
@@ -16,11 +16,11 @@ pub use state::Certificates;
 use futures_util::future::join_all;
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_actors::wall_clock::now_s;
-use lockstep_chat::Trouble;
-use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn, until_stored};
+use lockstep_chat::LastError;
+use lockstep_gateway::job::{Job, JobContext, JobError, Runner, Schedule, Status, until_stored};
+use lockstep_gateway::maintenance::Stored;
+use lockstep_gateway::maintenance::chores::{self, CERTIFICATE};
 use lockstep_gateway::state::ClientApi;
-use lockstep_gateway::upkeep::Stored;
-use lockstep_gateway::upkeep::chores::{self, CERTIFICATE};
 use lockstep_net::acceptor::tls::Tls;
 use lockstep_net::tls::Certified;
 use lockstep_outgoing::acme::{self, Keep, Wanted};
@@ -58,9 +58,9 @@ impl Job for CertificateJob {
         stored.chores.status(CERTIFICATE)
     }
 
-    async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
-        let advice = join_all(self.own().map(|wanted| advice::follow(turn.api, wanted)));
-        tokio::join!(self.keep_current(turn.api), advice);
+    async fn run(&mut self, context: &JobContext<'_>) -> Result<(), JobError> {
+        let advice = join_all(self.own().map(|wanted| advice::follow(context.api, wanted)));
+        tokio::join!(self.keep_current(context.api), advice);
         Ok(())
     }
 }
@@ -149,14 +149,14 @@ impl CertificateJob {
 async fn report(api: &ClientApi, gateway: &str, fault: Option<(String, (String, u64))>) -> bool {
     let result = fault.map_or(Ok(()), |(host, (cause, at_s))| {
         log::warn!("certificate: the order for {host} has failed: {cause}");
-        Err(Trouble { at: Timestamp(at_s.saturating_mul(SECOND_US)), host, cause })
+        Err(LastError { at: Timestamp(at_s.saturating_mul(SECOND_US)), host, cause })
     });
     chores::report(&api.service, CERTIFICATE, gateway, Some(result)).await.is_ok()
 }
 
 /// Retries until the change is stored. `None` if a bug refuses it: a later order then makes up for this one.
 async fn store<R>(api: &ClientApi, change: impl Fn(&mut Certificates) -> R) -> Option<R> {
-    until_stored(&api.service, CERTIFICATE, async || api.service.change_vault(&change).await).await
+    until_stored(&api.service, CERTIFICATE, async || api.service.change_metadata(&change).await).await
 }
 
 /// The parts of earlier orders that a new one uses.

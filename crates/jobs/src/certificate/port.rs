@@ -1,4 +1,4 @@
-//! Port 80 of a gateway: answers the authority's challenge from the vault, and sends all other clients to HTTPS.
+//! Port 80 of a gateway: answers the authority's challenge from the cluster metadata, and sends all other clients to HTTPS.
 
 use super::Certificates;
 use actix_web::http::header::LOCATION;
@@ -42,7 +42,7 @@ async fn answer(api: web::Data<ClientApi>, request: HttpRequest) -> HttpResponse
     let Some(token) = request.path().strip_prefix(CHALLENGES) else {
         return HttpResponse::PermanentRedirect().insert_header((LOCATION, own_address(&api, &request))).finish();
     };
-    match api.service.read_vault::<Certificates>().await.map(|all| all.answer_to(token)) {
+    match api.service.read_metadata::<Certificates>().await.map(|all| all.answer_to(token)) {
         Ok(Some(answer)) => HttpResponse::Ok().content_type("text/plain").body(answer),
         Ok(None) => HttpResponse::NotFound().body("Lockstep has no such challenge"),
         Err(_) => HttpResponse::ServiceUnavailable().body("Lockstep has no primary at the moment"),

@@ -3,8 +3,8 @@
 //! An order is recorded before it begins. So neither crashes nor restarts nor several gateways exceed the limits.
 
 use super::given::Originals;
-use lockstep_chat::VaultName;
-use lockstep_gateway::service::vault::Vaulted;
+use lockstep_chat::MetadataName;
+use lockstep_gateway::service::metadata::ClusterMetadata;
 use lockstep_outgoing::acme::{RETRY_AFTER_MAX_S, Wanted};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -71,8 +71,8 @@ pub struct Certificates {
     pub given: Originals,
 }
 
-impl Vaulted for Certificates {
-    const NAME: VaultName = VaultName::Certificate;
+impl ClusterMetadata for Certificates {
+    const NAME: MetadataName = MetadataName::Certificate;
 }
 
 impl Certificates {

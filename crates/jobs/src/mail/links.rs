@@ -12,7 +12,7 @@ use lockstep_gateway::job::lease::Lease;
 use lockstep_gateway::job::until_stored;
 use lockstep_gateway::languages::Language;
 use lockstep_gateway::outgoing::mail::{self, Part};
-use lockstep_gateway::service::setbacks::Item;
+use lockstep_gateway::service::job_failures::Item;
 use lockstep_gateway::state::ClientApi;
 use lockstep_outgoing::mail::{Mail, Mailer};
 use lockstep_protocol::ids::Index;
@@ -31,7 +31,7 @@ pub(super) async fn run(lease: &Lease<'_>, mailer: &Mailer) {
         retries.retain(|mail, _| all.contains_key(mail));
         all.retain(|mail, _| {
             !under_way.contains(mail)
-                && !lease.api.service.setbacks.has(&item_of(mail))
+                && !lease.api.service.job_failures.has(&item_of(mail))
                 && retries.get(mail).is_none_or(|one| one.due <= Instant::now())
         });
         for (mail, is_wanted) in all.into_iter().take(CONNECTIONS_MAX - under_way.len()) {
@@ -83,7 +83,7 @@ async fn attempt<'a>(
     mut retry: Option<Retry<'a>>,
 ) -> Option<Retry<'a>> {
     let once = async || Ok(send(lease, mailer, (mail, is_wanted), retry.take()).await);
-    let sent = lease.api.service.setbacks.attempt(&item_of(mail), once).await;
+    let sent = lease.api.service.job_failures.attempt(&item_of(mail), once).await;
     if sent.is_none() {
         tokio::time::sleep(POLL).await; // With a full list, the same mail comes again.
     }
@@ -125,8 +125,8 @@ async fn finish(lease: &Lease<'_>, mail: &LinkMail) {
     let remove = async || service.write_as_operator(FinishLinkMail { mail: mail.clone().into() }).await;
 
     while until_stored(service, lease.job.as_str(), &remove).await.is_none() {
-        service.setbacks.set_aside(item_of(mail));
-        if service.setbacks.has(&item_of(mail)) {
+        service.job_failures.set_aside(item_of(mail));
+        if service.job_failures.has(&item_of(mail)) {
             return;
         }
         tokio::time::sleep(POLL).await;

@@ -4,7 +4,7 @@ use super::CONNECTIONS_MAX;
 use crate::notifications::{Delivered, Medium, ReceiverTask, Span, local_text};
 use crate::quiet::is_quiet;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{Missed, News, ReadMailTextHidden, Receiver};
+use lockstep_chat::{Missed, ReadMailTextHidden, Receiver, Undelivered};
 use lockstep_gateway::languages::Language;
 use lockstep_gateway::outgoing::mail::{self, Part};
 use lockstep_gateway::state::ClientApi;
@@ -50,7 +50,7 @@ impl Medium for MissedMail<'_> {
     }
 
     async fn deliver(&self, task: &ReceiverTask<'_>, span: &mut Span) -> Result<Delivered, OutgoingError> {
-        let Some(due) = task.news(span).await.filter(|news| !news.missed.is_empty()) else {
+        let Some(due) = task.undelivered(span).await.filter(|undelivered| !undelivered.missed.is_empty()) else {
             return Ok(Delivered::Nothing);
         };
         let service = &task.lease.api.service;
@@ -63,7 +63,9 @@ impl Medium for MissedMail<'_> {
         let _connection = self.connections.acquire().await;
         // The mail also takes the younger items. Otherwise they would wait for the whole interval.
         task.widen(span);
-        let Some(mail) = task.news(span).await.and_then(|news| compose(task.lease.api, &news, hides_text)) else {
+        let Some(mail) =
+            task.undelivered(span).await.and_then(|undelivered| compose(task.lease.api, &undelivered, hides_text))
+        else {
             return Ok(Delivered::Nothing);
         };
         self.mailer.send(mail).await?;
@@ -96,7 +98,7 @@ fn subject(language: &Language, first: &Missed, others: usize) -> String {
 }
 
 /// `None` without a new item.
-fn compose(api: &ClientApi, News { profile, team, missed, .. }: &News, hides_text: bool) -> Option<Mail> {
+fn compose(api: &ClientApi, Undelivered { profile, team, missed, .. }: &Undelivered, hides_text: bool) -> Option<Mail> {
     let url = &api.url;
     let team = team.name.as_ref().map_or("Lockstep", |name| name.as_str());
     let language = api.outgoing.languages.get(profile.attributes.spoken());

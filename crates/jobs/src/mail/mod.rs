@@ -8,9 +8,9 @@ use lockstep_actors::gateway::ClusterReport;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::JobName;
 use lockstep_gateway::error::ServiceError;
-use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
+use lockstep_gateway::job::{Job, JobContext, JobError, Runner, Schedule, Status};
+use lockstep_gateway::maintenance::Stored;
 use lockstep_gateway::state::ClientApi;
-use lockstep_gateway::upkeep::Stored;
 use lockstep_outgoing::mail::Mailer;
 use lockstep_protocol::ids::Timestamp;
 use std::sync::Arc;
@@ -41,10 +41,10 @@ impl Job for MailJob {
         Ok(self.server.is_some())
     }
 
-    async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
-        let lease = turn.lease()?;
+    async fn run(&mut self, context: &JobContext<'_>) -> Result<(), JobError> {
+        let lease = context.lease()?;
         let Some((mailer, since)) = &self.server else { return Ok(()) };
-        let missed = missed::MissedMail::new(mailer, turn.api.outgoing.mail_timing, *since);
+        let missed = missed::MissedMail::new(mailer, context.api.outgoing.mail_timing, *since);
 
         tokio::select! {
             () = notifications::run(lease, &missed) => {}

@@ -18,7 +18,7 @@ use lockstep_chat::{
     Label, Progress, RECEIVERS_MAX, ReadAudience, ReadWaiting, Receiver, RecipientGroup, Saved, Waiting,
 };
 use lockstep_gateway::job::lease::{Lease, Lost};
-use lockstep_gateway::service::setbacks::Item;
+use lockstep_gateway::service::job_failures::Item;
 use lockstep_protocol::feed::{Consumer, Feed};
 use lockstep_protocol::ids::{Index, Timestamp};
 use receiver::{Backlog, Reads};
@@ -174,7 +174,7 @@ impl<M: Medium> Notifications<'_, M> {
             let Item::Notification { job, receiver, since, until } = item else { return None };
             (*job == self.lease.job).then(|| (receiver.clone(), Span::of_all(*since, *until)))
         };
-        while let Some((receiver, span)) = self.lease.api.service.setbacks.take_due(pick) {
+        while let Some((receiver, span)) = self.lease.api.service.job_failures.take_due(pick) {
             self.backlog(&receiver).add(span, Duration::ZERO);
         }
     }

@@ -3,13 +3,13 @@
 use super::span::{Span, moment_of};
 use crate::retries::Retry;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{News, ReadNews, Receiver, UserName, Waiting};
+use lockstep_chat::{ReadUndelivered, Receiver, Undelivered, UserName, Waiting};
 use lockstep_gateway::job::lease::Lease;
 use lockstep_gateway::limits::semaphore::KeyedSemaphore;
-use lockstep_gateway::service::setbacks::Item;
+use lockstep_gateway::service::job_failures::Item;
 use lockstep_outgoing::OutgoingError;
 use lockstep_protocol::ids::{Index, Timestamp};
-use lockstep_protocol::walls::Panicked;
+use lockstep_protocol::panic_boundaries::Panicked;
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -96,7 +96,7 @@ impl Backlog {
     }
 }
 
-/// The reads of news that may be under way. So neither a large group nor one user's devices delay other receivers.
+/// The reads of undelivered items that may be under way. So neither a large group nor one user's devices delay other receivers.
 #[derive(Default)]
 pub(super) struct Reads {
     bulk: KeyedSemaphore<(), 2>,
@@ -114,16 +114,16 @@ pub(crate) struct ReceiverTask<'a> {
 
 impl ReceiverTask<'_> {
     /// Reads the items of a span that are new now. `None` if the receiver is gone.
-    pub(crate) async fn news(&self, span: &Span) -> Option<Box<News>> {
+    pub(crate) async fn undelivered(&self, span: &Span) -> Option<Box<Undelivered>> {
         let _own = self.reads.users.take((self.receiver.user.clone(), span.is_bulk), 1).await;
         let _shared = if span.is_bulk { self.reads.bulk.take((), 1).await } else { None };
         let receiver = self.receiver.clone();
         let channels = span.channels.iter().cloned().collect();
         // The list of receivers has shown that the primary has applied the span's events.
-        let read = ReadNews { receiver, channels, since: span.since, until: span.until };
-        let news = self.lease.read_for_item(read, Index(0)).await;
-        self.backlog.has_panicked.set(news.is_err());
-        news.ok().flatten()
+        let read = ReadUndelivered { receiver, channels, since: span.since, until: span.until };
+        let undelivered = self.lease.read_for_item(read, Index(0)).await;
+        self.backlog.has_panicked.set(undelivered.is_err());
+        undelivered.ok().flatten()
     }
 
     /// A span that is set aside counts as finished.
@@ -136,7 +136,7 @@ impl ReceiverTask<'_> {
             if self.backlog.has_panicked.take() { Err(Panicked) } else { Ok(delivered) }
         };
 
-        self.lease.api.service.setbacks.attempt(&item, once).await.unwrap_or(Ok(Delivered::Nothing))
+        self.lease.api.service.job_failures.attempt(&item, once).await.unwrap_or(Ok(Delivered::Nothing))
     }
 
     /// Adds the spans that are not due yet.

@@ -1,4 +1,4 @@
-//! Gives each author a share of the search for keywords. It does no I/O.
+//! Gives each author a quota of the search for keywords. It does no I/O.
 //!
 //! In one page of events, an author has a few posts with keywords. The further posts wait for a second reader of the
 //! events. That reader works in rounds, and each round takes all posts that have waited until its beginning.

@@ -17,13 +17,13 @@ use lockstep_actors::gateway::ClusterReport;
 use lockstep_chat::{JobName, Label, NoteKeywords, Progress, ReadPostWork, Saved, TypedWrite, UserName};
 use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::lease::{Lease, Lost};
-use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn, due_event};
-use lockstep_gateway::service::setbacks::{Item, bug_apart};
-use lockstep_gateway::upkeep::Stored;
+use lockstep_gateway::job::{Job, JobContext, JobError, Runner, Schedule, Status, due_event};
+use lockstep_gateway::maintenance::Stored;
+use lockstep_gateway::service::job_failures::{Item, bug_apart};
 use lockstep_protocol::feed::{Consumer, Feed, FeedEvent, Page, Position, Subject};
 use lockstep_protocol::ids::{Index, Timestamp};
 use lockstep_protocol::operation::OperationError;
-use lockstep_protocol::walls::Panicked;
+use lockstep_protocol::panic_boundaries::Panicked;
 use previews::{Previews, Wanted};
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -73,20 +73,20 @@ impl Job for PostsJob {
     const RUNNER: Runner = Runner::Lease(JobName::Posts);
     const SCHEDULE: Schedule = Schedule::Always;
 
-    /// A linked page that fails is no trouble for an admin.
+    /// A linked page that fails is no error for an admin.
     fn status(stored: &Stored, _: &ClusterReport) -> Status {
         Status::new(stored.jobs.contains_key(&JobName::Posts), None)
     }
 
-    async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
-        follow_posts(turn).await
+    async fn run(&mut self, context: &JobContext<'_>) -> Result<(), JobError> {
+        follow_posts(context).await
     }
 }
 
 /// A plain function is compiled in this crate, so the profile `release` optimises it.
-fn follow_posts<'a>(turn: &'a Turn<'_>) -> LocalBoxFuture<'a, Result<(), JobError>> {
+fn follow_posts<'a>(context: &'a JobContext<'_>) -> LocalBoxFuture<'a, Result<(), JobError>> {
     Box::pin(async move {
-        let lease = turn.lease()?;
+        let lease = context.lease()?;
         let position = lease.found_position();
         let cursor = Cell::new((position, lease.found.through));
         let posts = Posts {
@@ -216,11 +216,11 @@ impl Posts<'_> {
             Ok(has_previews.then(|| self.previews.admit(one)).flatten())
         };
 
-        let wanted = self.lease.api.service.setbacks.attempt(&item, once).await??;
+        let wanted = self.lease.api.service.job_failures.attempt(&item, once).await??;
         Some((one.event.at, item, wanted))
     }
 
-    /// Finds nothing in a post beyond its author's share, and defers it.
+    /// Finds nothing in a post beyond its author's quota, and defers it.
     fn found_in_turn(&self, one: &FeedEvent, author: &UserName, keywords: &Keywords) -> Vec<NoteKeywords> {
         let mut backlog = self.backlog.borrow_mut();
         if !backlog.has_turn(author) {
@@ -248,7 +248,7 @@ impl Posts<'_> {
             }
             Ok(())
         };
-        self.lease.api.service.setbacks.attempt(&item, once).await;
+        self.lease.api.service.job_failures.attempt(&item, once).await;
     }
 
     async fn fetch(&self, (at, item, wanted): Fetch) {
@@ -256,7 +256,7 @@ impl Posts<'_> {
             let Some(add) = self.previews.fetch(&wanted).await? else { return Ok(()) };
             write(self.lease, add).await
         };
-        self.lease.api.service.setbacks.attempt(&item, once).await;
+        self.lease.api.service.job_failures.attempt(&item, once).await;
 
         self.previews.release(&wanted);
         self.fetching.borrow_mut().remove(&at);

@@ -10,7 +10,7 @@ use lockstep_gateway::limits::semaphore::KeyedSemaphore;
 use lockstep_outgoing::preview::{DecoderEnded, Fetcher, Page};
 use lockstep_protocol::feed::{Change, FeedEvent, Subject};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::walls::{Panicked, Wall};
+use lockstep_protocol::panic_boundaries::{PanicBoundary, Panicked};
 use lockstep_text::{Span, harmless};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -75,8 +75,9 @@ fn fetched(Wanted { url, edited_at, .. }: &Wanted, page: Page) -> Option<Fetched
 impl<'a> Previews<'a> {
     pub(super) fn new(lease: &'a Lease<'a>) -> Self {
         let outgoing = &lease.api.outgoing;
-        let fetcher =
-            Fetcher::new(outgoing.policy.clone(), outgoing.previews_any_host, || panics::record(Wall::Decoder));
+        let fetcher = Fetcher::new(outgoing.policy.clone(), outgoing.previews_any_host, || {
+            panics::record(PanicBoundary::Decoder)
+        });
         Self {
             lease,
             fetcher,

@@ -2,8 +2,8 @@
 
 use lockstep_chat::{By, Caller, Post, Proof, ReadAccess, Text, TypedWrite, UserName};
 use lockstep_gateway::error::ServiceError;
+use lockstep_gateway::maintenance::findings::AdminNotification;
 use lockstep_gateway::service::ClientService;
-use lockstep_gateway::upkeep::findings::Bulletin;
 use lockstep_protocol::operation::{IdempotencyKey, OperationError, ScopedKey};
 
 const ATTEMPTS_MAX: u32 = 20;
@@ -31,17 +31,17 @@ impl<'a> Admins<'a> {
     }
 
     /// A repeat gives no admin a second message. One admin's failure does not keep the message from the others.
-    pub async fn post(&self, bulletin: &Bulletin) -> Result<(), ServiceError> {
+    pub async fn post(&self, notification: &AdminNotification) -> Result<(), ServiceError> {
         // A cause may quote another server, which must not write links with a text of its choice.
         let text = format!(
             "*{}:* {}",
-            bulletin.title,
-            bulletin.text.replace('&', "&amp;").replace('<', "&lt;").replace("](", "] (")
+            notification.title,
+            notification.text.replace('&', "&amp;").replace('<', "&lt;").replace("](", "] (")
         );
         let text = Text::new(&text).map_err(|_| UNFIT)?;
         let mut result = Ok(());
         for admin in &self.users {
-            result = self.post_to(admin, &bulletin.id, text.clone()).await.and(result);
+            result = self.post_to(admin, &notification.id, text.clone()).await.and(result);
         }
         result
     }

@@ -1,9 +1,9 @@
-//! Tracks which admins have got each bulletin of an outbox, and repeats a failed mail for a day.
+//! Tracks which admins have got each admin notification of an outbox, and repeats a failed mail for a day.
 //!
 //! This state is in memory. A successor repeats the outbox with the same idempotency keys and `Message-ID`s.
 
 use crate::retries::RETRIED_FOR;
-use lockstep_gateway::upkeep::findings::{Bulletin, ROUND, Severity};
+use lockstep_gateway::maintenance::findings::{AdminNotification, ROUND, Severity};
 use lockstep_outgoing::{Next, OutgoingError};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 const PAUSE_MAX: Duration = Duration::from_secs(60);
 
 pub(super) struct Delivery {
-    pub(super) bulletin: Bulletin,
+    pub(super) notification: AdminNotification,
     pub(super) is_posted: bool,
     /// Whether any admin has got the mail.
     pub(super) is_mailed: bool,
@@ -22,7 +22,7 @@ pub(super) struct Delivery {
 
 impl Delivery {
     fn is_owed_to(&self, address: &str, now: Instant) -> bool {
-        self.bulletin.severity == Severity::Problem
+        self.notification.severity == Severity::Problem
             && !self.settled.contains(address)
             && now - self.begun_at < RETRIED_FOR
     }
@@ -37,13 +37,13 @@ pub(super) struct Deliveries {
 }
 
 impl Deliveries {
-    pub(super) fn follow(&mut self, outbox: &[Bulletin], now: Instant) {
-        self.all.retain(|delivery| outbox.contains(&delivery.bulletin));
+    pub(super) fn follow(&mut self, outbox: &[AdminNotification], now: Instant) {
+        self.all.retain(|delivery| outbox.contains(&delivery.notification));
 
-        for bulletin in outbox {
-            if self.all.iter().all(|delivery| delivery.bulletin != *bulletin) {
+        for notification in outbox {
+            if self.all.iter().all(|delivery| delivery.notification != *notification) {
                 self.all.push(Delivery {
-                    bulletin: bulletin.clone(),
+                    notification: notification.clone(),
                     is_posted: false,
                     is_mailed: false,
                     settled: BTreeSet::new(),
@@ -116,7 +116,7 @@ mod tests {
     fn tries(rounds: &[(u64, Option<Next>)]) -> Vec<String> {
         let start = Instant::now() + RETRIED_FOR; // No pause of the test looks like a server that hangs.
         let addresses = ["ada", "bob"].map(str::to_owned);
-        let outbox = ["1", "2"].map(|id| Bulletin { id: id.to_owned(), ..Bulletin::default() });
+        let outbox = ["1", "2"].map(|id| AdminNotification { id: id.to_owned(), ..AdminNotification::default() });
         let mut deliveries = Deliveries::default();
 
         let mut all = Vec::new();
@@ -124,7 +124,7 @@ mod tests {
             let now = start + Duration::from_secs(second);
             let tried = RefCell::new(String::new());
             let send = async |delivery: &Delivery, address: &str| {
-                tried.borrow_mut().push_str(&format!("{address}{} ", delivery.bulletin.id));
+                tried.borrow_mut().push_str(&format!("{address}{} ", delivery.notification.id));
                 match next {
                     Some(next) if address == "ada" => Err(OutgoingError::new("a", Step::Answer, "no").then(next)),
                     _ => Ok(()),
@@ -146,7 +146,8 @@ mod tests {
     #[test]
     fn a_risk_owes_no_mail() {
         let mut deliveries = Deliveries::default();
-        deliveries.follow(&[Bulletin { severity: Severity::Risk, ..Bulletin::default() }], Instant::now());
+        deliveries
+            .follow(&[AdminNotification { severity: Severity::Risk, ..AdminNotification::default() }], Instant::now());
         assert_eq!(deliveries.finished(&["ada".to_owned()], Instant::now()).len(), 1);
     }
 

@@ -1,6 +1,6 @@
 //! Each gateway looks for problems. The live gateway with the first name tells the admins of them, and of the risks.
 //!
-//! Two gateways may both think that they are first. That does no harm, because `upkeep::findings` decides in the vault.
+//! Two gateways may both think that they are first. That does no harm, because `maintenance::findings` decides in the cluster metadata.
 
 pub mod admins;
 mod deliveries;
@@ -11,12 +11,12 @@ use deliveries::{Deliveries, Delivery};
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_actors::wall_clock::now;
 use lockstep_gateway::error::ServiceError;
-use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
+use lockstep_gateway::job::{Job, JobContext, JobError, Runner, Schedule, Status};
+use lockstep_gateway::maintenance::contacts::Contacts;
+use lockstep_gateway::maintenance::findings::{Finding, KnownFindings, ROUND, Sightings};
+use lockstep_gateway::maintenance::problems::{self, Kind, Problem};
+use lockstep_gateway::maintenance::{Stored, machines};
 use lockstep_gateway::state::ClientApi;
-use lockstep_gateway::upkeep::contacts::Contacts;
-use lockstep_gateway::upkeep::findings::{Finding, KnownFindings, ROUND, Sightings};
-use lockstep_gateway::upkeep::problems::{self, Kind, Problem};
-use lockstep_gateway::upkeep::{Stored, machines};
 use outage::Outage;
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -27,7 +27,7 @@ const ADMINS_POLL: Duration = Duration::from_secs(60);
 pub struct ProblemsJob {
     seen: Sightings,
     outage: Outage,
-    /// Of the outbox in the vault.
+    /// Of the outbox in the cluster metadata.
     deliveries: Deliveries,
     contacts_at: Option<Instant>,
     keep: Box<dyn Fn(&Contacts)>,
@@ -38,15 +38,15 @@ impl Job for ProblemsJob {
     const RUNNER: Runner = Runner::EveryGateway;
     const SCHEDULE: Schedule = Schedule::AfterPause(ROUND);
 
-    async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
-        let api = turn.api;
+    async fn run(&mut self, context: &JobContext<'_>) -> Result<(), JobError> {
+        let api = context.api;
         let report = api.service.recent_cluster().await;
         let read = async { timeout(ROUND, Stored::read(&api.service)).await.ok()?.ok() };
         let stored = if report.primary().is_some() { read.await } else { None };
         let found = find(api, &report, stored.as_ref());
 
         if let Some(stored) = &stored {
-            share_setbacks(turn, &report, stored).await;
+            merge_job_failures(context, &report, stored).await;
         }
 
         // A gateway that has just started must not take the team for one without mail, and drop the waiting mails.
@@ -61,7 +61,7 @@ impl Job for ProblemsJob {
             self.contacts_at = kept.await.ok().map(|()| Instant::now());
         }
 
-        let is_first = machines::is_first_gateway(&report, turn.gateway.as_str());
+        let is_first = machines::is_first_gateway(&report, context.gateway.as_str());
         let outages = Vec::from_iter(found.iter().filter(|problem| problem.kind == Kind::NoQuorum).cloned());
         let mailer = api.outgoing.mailer.borrow().clone();
         self.outage.add_round(&outages, mailer.as_deref()).await;
@@ -72,11 +72,11 @@ impl Job for ProblemsJob {
             let (surveyed_at, risks) = api.watched.findings().risks.clone().unzip();
             self.seen.risks_surveyed_at = surveyed_at;
             self.seen.add_round(found.iter().map(Finding::from).chain(risks.unwrap_or_default()), Instant::now());
-            if stored.is_closed && is_first {
-                self.tell_admins(api, &report, &stored).await?; // The outbox keeps what is not sent.
+            if stored.has_accounts && is_first {
+                self.notify_admins(api, &report, &stored).await?; // The outbox keeps what is not sent.
             }
         } else {
-            // Without the vault, this round has not seen all problems, so it must not count as calm.
+            // Without the cluster metadata, this round has not seen all problems, so it must not count as calm.
             self.seen.skip_round(Instant::now());
         }
         Ok(())
@@ -84,12 +84,16 @@ impl Job for ProblemsJob {
 }
 
 /// Leaves out the jobs that are off, or that report a failure by themselves. After an error, the next round tries again.
-async fn share_setbacks(turn: &Turn<'_>, report: &ClusterReport, stored: &Stored) {
-    let jobs = turn.api.watched.findings().jobs.clone();
+async fn merge_job_failures(context: &JobContext<'_>, report: &ClusterReport, stored: &Stored) {
+    let jobs = context.api.watched.findings().jobs.clone();
     let left_out = jobs.iter().filter(|(job, _)| (job.status)(stored, report) != Status::On);
     let left_out = Vec::from_iter(left_out.map(|(job, _)| job.name));
 
-    let _ = timeout(ROUND, turn.api.service.share_setbacks(turn.gateway.as_str(), &stored.setbacks, &left_out)).await;
+    let _ = timeout(
+        ROUND,
+        context.api.service.merge_job_failures(context.gateway.as_str(), &stored.job_failures, &left_out),
+    )
+    .await;
 }
 
 /// Also keeps the findings for this gateway's endpoints and metrics.
@@ -125,7 +129,7 @@ impl ProblemsJob {
         Ok(())
     }
 
-    async fn tell_admins(
+    async fn notify_admins(
         &mut self,
         api: &ClientApi,
         report: &ClusterReport,
@@ -135,7 +139,7 @@ impl ProblemsJob {
         let named = machines.iter().filter(|machine| machines.len() > 1 && machine.name != machine.host);
         let decide = |findings: &mut KnownFindings| {
             findings.names = named.clone().map(|machine| (machine.host.clone(), machine.name.clone())).collect();
-            findings.tell_changes(&stored.settings.changes, now());
+            findings.notify_changes(&stored.settings.changes, now());
             findings.update(&self.seen, now());
             findings.outbox.clone()
         };
@@ -145,14 +149,14 @@ impl ProblemsJob {
         if outbox.is_empty() { Ok(()) } else { self.deliver(api).await }
     }
 
-    /// A bulletin stays in the outbox while it owes a mail, so that the mail outlasts this gateway.
+    /// A notification stays in the outbox while it owes a mail, so that the mail outlasts this gateway.
     async fn deliver(&mut self, api: &ClientApi) -> Result<(), ServiceError> {
         let mut posted = Ok(());
         if self.outage.addresses.is_empty() || self.deliveries.all.iter().any(|delivery| !delivery.is_posted) {
             let admins = Admins::read(&api.service).await?;
             // The posts come first, because a mail server may hang.
             for delivery in self.deliveries.all.iter_mut().filter(|delivery| !delivery.is_posted) {
-                let result = admins.post(&delivery.bulletin).await;
+                let result = admins.post(&delivery.notification).await;
                 delivery.is_posted = result.is_ok();
                 posted = posted.and(result);
             }
@@ -165,7 +169,8 @@ impl ProblemsJob {
         let finished = self.outage.mail(&mut self.deliveries, mailer.as_deref()).await;
         for delivery in finished {
             if is_told(delivery) {
-                let remove = |findings: &mut KnownFindings| findings.outbox.retain(|other| *other != delivery.bulletin);
+                let remove =
+                    |findings: &mut KnownFindings| findings.outbox.retain(|other| *other != delivery.notification);
                 api.service.change_findings(remove).await?;
             }
         }

@@ -1,15 +1,15 @@
-//! Mails bulletins to the admins at once, also while nothing can be posted. The gateway has kept their addresses for that.
+//! Mails notifications to the admins at once, also while nothing can be posted. The gateway has kept their addresses for that.
 
 use super::deliveries::{Deliveries, Delivery};
 use lockstep_actors::wall_clock::now;
 use lockstep_gateway::languages::ENGLISH;
+use lockstep_gateway::maintenance::findings::{AdminNotification, Finding, KnownFindings, Sightings};
+use lockstep_gateway::maintenance::problems::Problem;
 use lockstep_gateway::outgoing::mail::{self, Part};
-use lockstep_gateway::upkeep::findings::{Bulletin, Finding, KnownFindings, Sightings};
-use lockstep_gateway::upkeep::problems::Problem;
 use lockstep_outgoing::mail::{Mail, Mailer};
 use std::time::Instant;
 
-/// Like the findings in the vault, but in this gateway's memory.
+/// Like the findings in the cluster metadata, but in this gateway's memory.
 pub struct Outage {
     pub addresses: Vec<String>,
     url: String,
@@ -44,7 +44,9 @@ impl Outage {
         deliveries.follow(&self.findings.outbox, Instant::now());
         let finished = self.mail(&mut deliveries, mailer).await;
 
-        self.findings.outbox.retain(|bulletin| finished.iter().all(|delivery| delivery.bulletin != *bulletin));
+        self.findings
+            .outbox
+            .retain(|notification| finished.iter().all(|delivery| delivery.notification != *notification));
         self.deliveries = deliveries;
     }
 
@@ -58,7 +60,7 @@ impl Outage {
     }
 
     fn compose(&self, delivery: &Delivery, address: &str) -> Mail {
-        let Bulletin { id, title, text, .. } = &delivery.bulletin;
+        let AdminNotification { id, title, text, .. } = &delivery.notification;
         let subject = format!("[Lockstep] {title}: {}", text.lines().next().unwrap_or_default());
         let reason = if delivery.is_posted { "you are an admin" } else { "it could not post in the chat" };
         let origin = format!("{} has sent this mail, because {reason}.", self.gateway);

@@ -6,9 +6,9 @@
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{ExpireAt, ReadDue};
 use lockstep_gateway::error::ServiceError;
-use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn};
+use lockstep_gateway::job::{Job, JobContext, JobError, Runner, Schedule};
 use lockstep_gateway::service::ClientService;
-use lockstep_gateway::service::setbacks::{Item, bug_apart};
+use lockstep_gateway::service::job_failures::{Item, bug_apart};
 use lockstep_parse::instants::DAY_US;
 use lockstep_protocol::ids::Timestamp;
 use std::time::{Duration, Instant};
@@ -56,8 +56,8 @@ impl Job for RetentionJob {
     const RUNNER: Runner = Runner::EveryGateway;
     const SCHEDULE: Schedule = Schedule::AfterPause(PAUSE);
 
-    async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
-        check(&turn.api.service, self.clock.read(now(), self.start.elapsed())).await.map_err(JobError::Failed)
+    async fn run(&mut self, context: &JobContext<'_>) -> Result<(), JobError> {
+        check(&context.api.service, self.clock.read(now(), self.start.elapsed())).await.map_err(JobError::Failed)
     }
 }
 
@@ -83,7 +83,7 @@ async fn remove_old(service: &ClientService, now: Timestamp) -> Result<(), Servi
             let item = Item::Expiry { channel: channel.clone() };
             let expire =
                 async || bug_apart(service.write_as_operator(ExpireAt { channel: channel.clone(), now }).await);
-            has_removed |= service.setbacks.attempt(&item, expire).await.transpose()?.is_some();
+            has_removed |= service.job_failures.attempt(&item, expire).await.transpose()?.is_some();
         }
 
         if !has_removed {

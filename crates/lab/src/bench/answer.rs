@@ -1,7 +1,7 @@
 //! Parses and checks the bodies of answers. An answer must show everything that was acknowledged before the request.
 
 use super::callers::Callers;
-use super::outcome_log::{Known, OutcomeLog, Place};
+use super::outcome_log::{AckedPost, Known, OutcomeLog};
 use super::text::{PostName, Texts, Wrong};
 use super::violation::Violation;
 use lockstep_protocol::ids::Timestamp;
@@ -69,14 +69,14 @@ pub struct Expected {
 
 impl Expected {
     /// Identifies the post behind a message, and checks its text and channel.
-    pub fn post(&self, outcome_log: &OutcomeLog, message: &MessageJson<'_>) -> Result<Place, Violation> {
+    pub fn post(&self, outcome_log: &OutcomeLog, message: &MessageJson<'_>) -> Result<AckedPost, Violation> {
         let id = Timestamp::parse(message.id).map_err(Violation::Unreadable)?;
         let post = self.texts.read(&message.text).map_err(|wrong| match wrong {
             Wrong::Strange => Violation::Strange { id },
             Wrong::Changed(post) => Violation::Changed { id, post },
         })?;
         if message.channel == self.channels[outcome_log.channel_of(post)] {
-            Ok(Place { post, id })
+            Ok(AckedPost { post, id })
         } else {
             Err(Violation::OtherChannel { id, channel: message.channel.to_owned() })
         }
@@ -89,7 +89,7 @@ impl Expected {
     }
 
     /// Checks the answer to a read of one message.
-    pub fn message(&self, outcome_log: &OutcomeLog, asked: Place, body: &[u8]) -> Result<(), Violation> {
+    pub fn message(&self, outcome_log: &OutcomeLog, asked: AckedPost, body: &[u8]) -> Result<(), Violation> {
         self.same(outcome_log, asked, &one(body)?)
     }
 
@@ -97,7 +97,7 @@ impl Expected {
     pub fn starred(
         &self,
         outcome_log: &OutcomeLog,
-        asked: Place,
+        asked: AckedPost,
         user: u32,
         star: bool,
         body: &[u8],
@@ -113,7 +113,7 @@ impl Expected {
         }
     }
 
-    fn same(&self, outcome_log: &OutcomeLog, asked: Place, message: &MessageJson<'_>) -> Result<(), Violation> {
+    fn same(&self, outcome_log: &OutcomeLog, asked: AckedPost, message: &MessageJson<'_>) -> Result<(), Violation> {
         let shown = self.post(outcome_log, message)?;
         if shown.id != asked.id {
             return Err(Violation::OtherMessage { asked: asked.id, id: shown.id });
@@ -156,7 +156,7 @@ impl Expected {
         outcome_log: &OutcomeLog,
         channel: usize,
         message: &MessageJson<'_>,
-    ) -> Result<Place, Violation> {
+    ) -> Result<AckedPost, Violation> {
         let place = self.post(outcome_log, message)?;
         let is_of_it = outcome_log.channel_of(place.post) == channel;
         is_of_it
@@ -268,7 +268,7 @@ mod tests {
     #[test]
     fn a_message_is_the_one_that_was_asked_for() {
         let (expected, outcome_log) = (expected(), told(5));
-        let asked = Place { post: post(2), id: Timestamp(3) };
+        let asked = AckedPost { post: post(2), id: Timestamp(3) };
         let read =
             |number, id| expected.message(&outcome_log, asked, &one_body(&message(number, id, CHANNELS[0], &[])));
         assert_eq!(read(2, 3), Ok(()));
@@ -279,7 +279,7 @@ mod tests {
     #[test]
     fn a_star_is_there_once_it_was_given_and_gone_once_it_was_taken_back() {
         let (expected, outcome_log) = (expected(), told(1));
-        let asked = Place { post: post(0), id: Timestamp(1) };
+        let asked = AckedPost { post: post(0), id: Timestamp(1) };
         let read = |star, by: &[&str]| {
             let body = one_body(&message(0, 1, CHANNELS[0], by));
             expected.starred(&outcome_log, asked, 7, star, &body)

@@ -5,7 +5,7 @@
 
 use super::answer::{self, Expected};
 use super::follow::Followers;
-use super::outcome_log::{Known, OutcomeLog, Place};
+use super::outcome_log::{AckedPost, Known, OutcomeLog};
 use super::pace::Pace;
 use super::request::{Body, Request};
 use super::socket::Socket;
@@ -14,7 +14,7 @@ use super::text::PostName;
 use super::violation::Violation;
 use super::work::{Kind, Mix};
 use crate::LabError;
-use lockstep_client::connection::{Answer, Connection, Trouble};
+use lockstep_client::connection::{Answer, Connection, TransportError};
 use lockstep_client::request::Encoder;
 use lockstep_client::{Gateway, fresh_key};
 use std::cell::RefCell;
@@ -71,8 +71,8 @@ impl Shared {
 enum Task {
     Post(PostName),
     History { channel: usize, known: Known },
-    Message(Place),
-    Star { place: Place, star: bool },
+    Message(AckedPost),
+    Star { place: AckedPost, star: bool },
 }
 
 /// The outcome of an operation.
@@ -147,7 +147,7 @@ impl Client {
                     let (status, retry_after_s) = (answer.status, answer.retry_after_s);
                     Ok(Answer { status, retry_after_s, receipt: (None, None), body: &body })
                 }
-                Err(trouble) => Err(trouble),
+                Err(error) => Err(error),
             },
         };
         let done = Instant::now();
@@ -173,7 +173,7 @@ impl Client {
 
     fn task(&mut self, kind: Kind) -> Option<Task> {
         let mut outcome_log = self.shared.outcome_log.borrow_mut();
-        let star = |picked: Option<Place>| picked.map(|place| Task::Star { place, star: true });
+        let star = |picked: Option<AckedPost>| picked.map(|place| Task::Star { place, star: true });
         match kind {
             Kind::Post => Some(Task::Post(outcome_log.begin_post(self.number))),
             Kind::History => {
@@ -232,12 +232,12 @@ fn request<'a>(shared: &Shared, task: &Task, key: &'a str, buffers: &'a mut Buff
     Request { method, path, key, body }
 }
 
-fn judge(shared: &Shared, client: u32, task: &Task, answered: Result<Answer<'_>, Trouble>) -> Judged {
+fn judge(shared: &Shared, client: u32, task: &Task, answered: Result<Answer<'_>, TransportError>) -> Judged {
     let answer = match answered {
         Ok(answer) => answer,
-        Err(trouble @ Trouble::NotSent) => return Judged::Refused { why: trouble.to_string(), pause: PAUSE },
-        Err(trouble @ (Trouble::Lost | Trouble::Late | Trouble::Malformed(_))) => {
-            return Judged::Doubtful { why: trouble.to_string(), pause: PAUSE };
+        Err(error @ TransportError::NotSent) => return Judged::Refused { why: error.to_string(), pause: PAUSE },
+        Err(error @ (TransportError::Lost | TransportError::Late | TransportError::Malformed(_))) => {
+            return Judged::Doubtful { why: error.to_string(), pause: PAUSE };
         }
     };
     if answer.status == expected_status(task) {
@@ -325,7 +325,7 @@ mod tests {
         }
     }
 
-    const PLACE: Place = Place { post: PostName { writer: 0, number: 0 }, id: Timestamp(5) };
+    const PLACE: AckedPost = AckedPost { post: PostName { writer: 0, number: 0 }, id: Timestamp(5) };
 
     fn wishes(shared: &Shared) -> [Task; 4] {
         let mut outcome_log = shared.outcome_log.borrow_mut();
@@ -351,21 +351,21 @@ mod tests {
                 let told = judge(&shared, 0, &task, Ok(answered));
                 assert!(!matches!(told, Judged::Done), "{task:?} and {status}");
             }
-            for trouble in [Trouble::NotSent, Trouble::Lost, Trouble::Late] {
-                assert!(!matches!(judge(&shared, 0, &task, Err(trouble)), Judged::Done), "{task:?} and {trouble}");
+            for error in [TransportError::NotSent, TransportError::Lost, TransportError::Late] {
+                assert!(!matches!(judge(&shared, 0, &task, Err(error)), Judged::Done), "{task:?} and {error}");
             }
         }
     }
 
     /// The state of a post in the outcome log after this answer.
-    fn fate_after(answered: Result<(u16, String), Trouble>) -> Option<Fate> {
+    fn fate_after(answered: Result<(u16, String), TransportError>) -> Option<Fate> {
         let shared = shared();
         let [task, ..] = wishes(&shared);
         let answered = match &answered {
             Ok((status, body)) => {
                 Ok(Answer { status: *status, retry_after_s: None, receipt: (None, None), body: body.as_bytes() })
             }
-            Err(trouble) => Err(*trouble),
+            Err(error) => Err(*error),
         };
         let told = judge(&shared, 0, &task, answered);
         note(&shared, 0, &task, &told);
@@ -380,9 +380,9 @@ mod tests {
         for refused in [answer(503, "no_primary"), answer(409, "aborted"), answer(422, "idempotency_key_reused")] {
             assert_eq!(fate_after(Ok(refused.clone())), Some(Fate::Refused), "{refused:?}");
         }
-        assert_eq!(fate_after(Err(Trouble::NotSent)), Some(Fate::Refused));
+        assert_eq!(fate_after(Err(TransportError::NotSent)), Some(Fate::Refused));
         assert_eq!(
-            (fate_after(Err(Trouble::Lost)), fate_after(Err(Trouble::Late))),
+            (fate_after(Err(TransportError::Lost)), fate_after(Err(TransportError::Late))),
             (Some(Fate::Doubtful), Some(Fate::Doubtful))
         );
     }

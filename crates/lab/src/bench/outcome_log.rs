@@ -23,7 +23,7 @@ pub enum Fate {
 
 /// An acknowledged post.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Place {
+pub struct AckedPost {
     pub post: PostName,
     pub id: Timestamp,
 }
@@ -41,7 +41,7 @@ pub struct Known {
 struct Writer {
     posts: Vec<Fate>,
     newest: Timestamp,
-    starred: Option<Place>,
+    starred: Option<AckedPost>,
     /// Messages on which this writer's star is in doubt.
     doubtful_stars: BTreeSet<Timestamp>,
 }
@@ -118,16 +118,16 @@ impl OutcomeLog {
     }
 
     /// A random acknowledged post.
-    pub fn pick(&self, random: &mut fastrand::Rng) -> Option<Place> {
+    pub fn pick(&self, random: &mut fastrand::Rng) -> Option<AckedPost> {
         let post = *random.choice(&self.acknowledged)?;
         match self.fate(post)? {
-            Fate::Acknowledged(id) => Some(Place { post, id }),
+            Fate::Acknowledged(id) => Some(AckedPost { post, id }),
             Fate::Doubtful | Fate::Refused => None,
         }
     }
 
     /// A random acknowledged post among the latest posts of a writer.
-    pub fn pick_of(&self, writer: u32, random: &mut fastrand::Rng) -> Option<Place> {
+    pub fn pick_of(&self, writer: u32, random: &mut fastrand::Rng) -> Option<AckedPost> {
         let posts = &self.writers[writer as usize].posts;
         let first = posts.len().saturating_sub(LATEST);
         let acknowledged = |number: usize| match posts[number] {
@@ -135,7 +135,7 @@ impl OutcomeLog {
             Fate::Doubtful | Fate::Refused => None,
         };
         let (number, id) = random.choice((first..posts.len()).filter_map(acknowledged).collect::<Vec<_>>())?;
-        Some(Place { post: PostName { writer, number: u32::try_from(number).unwrap_or(u32::MAX) }, id })
+        Some(AckedPost { post: PostName { writer, number: u32::try_from(number).unwrap_or(u32::MAX) }, id })
     }
 
     /// Checks a post that a read showed against its recorded outcome.
@@ -150,16 +150,16 @@ impl OutcomeLog {
     }
 
     /// The message that has a writer's star.
-    pub fn starred(&self, writer: u32) -> Option<Place> {
+    pub fn starred(&self, writer: u32) -> Option<AckedPost> {
         self.writers[writer as usize].starred
     }
 
-    pub fn star(&mut self, writer: u32, place: Place, is_there: bool) {
+    pub fn star(&mut self, writer: u32, place: AckedPost, is_there: bool) {
         self.writers[writer as usize].starred = is_there.then_some(place);
     }
 
     /// Records that adding or removing a star has an unknown outcome.
-    pub fn doubt_star(&mut self, writer: u32, place: Place) {
+    pub fn doubt_star(&mut self, writer: u32, place: AckedPost) {
         let writer = &mut self.writers[writer as usize];
         writer.starred = None;
         writer.doubtful_stars.insert(place.id);
@@ -206,7 +206,7 @@ mod tests {
         outcome_log.refuse(three);
         assert_eq!(outcome_log.counts(), Counts { acknowledged: 1, refused: 1, doubtful: 1 });
         assert_eq!(outcome_log.known(outcome_log.channel_of(two)), Known { messages: 1, newest: Timestamp(5) });
-        assert_eq!(outcome_log.pick(&mut fastrand::Rng::with_seed(1)), Some(Place { post: two, id: Timestamp(5) }));
+        assert_eq!(outcome_log.pick(&mut fastrand::Rng::with_seed(1)), Some(AckedPost { post: two, id: Timestamp(5) }));
         assert_eq!(outcome_log.fate(PostName { writer: 2, number: 0 }), None);
     }
 
@@ -237,7 +237,7 @@ mod tests {
     fn a_star_in_doubt_is_claimed_neither_way() {
         let mut outcome_log = OutcomeLog::new(1, 1);
         let post = outcome_log.begin_post(0);
-        let place = Place { post, id: Timestamp(5) };
+        let place = AckedPost { post, id: Timestamp(5) };
         outcome_log.star(0, place, true);
         assert_eq!(outcome_log.stars(), BTreeMap::from([(place.id, BTreeSet::from([0]))]));
         outcome_log.doubt_star(0, place);

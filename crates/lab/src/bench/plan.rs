@@ -48,7 +48,7 @@ Messages go to new channels `bench-...`, and stay there.";
 #[derive(Debug, Args)]
 #[command(after_long_help = EXAMPLES)]
 pub struct Arguments {
-    /// Start a closed cluster, and let N people use it as the page does. It also takes --seconds, --rate and --dir
+    /// Start a cluster with accounts, and let N people use it as the page does. It also takes --seconds, --rate and --dir
     #[arg(
         long, value_name = "N", value_parser = RangedU64ValueParser::<usize>::new().range(32..=200_000),
         conflicts_with_all = ["work", "mix", "clients", "warm_up", "size", "follow", "follow_elsewhere", "sockets", "channels", "preload", "gateway", "user", "pids"]

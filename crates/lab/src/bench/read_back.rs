@@ -94,7 +94,7 @@ impl Reader {
             let why = match self.connection.ask(request).await {
                 Ok(Answer { status: 200 | 201, body, .. }) => return Ok(body.to_vec()),
                 Ok(Answer { status, body, .. }) => format!("{status} {}", answer::code(body)),
-                Err(trouble) => trouble.to_string(),
+                Err(error) => error.to_string(),
             };
             if begun.elapsed() > TIMEOUT {
                 return Err(self.failure(&why));

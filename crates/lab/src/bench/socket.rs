@@ -7,7 +7,7 @@ use awc::ws::{Frame, Message};
 use bytes::Bytes;
 use futures_util::{SinkExt, StreamExt};
 use lockstep_client::Gateway;
-use lockstep_client::connection::{ANSWER_PATIENCE, Trouble};
+use lockstep_client::connection::{ANSWER_TIMEOUT, TransportError};
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use std::cell::{Cell, RefCell};
@@ -75,19 +75,22 @@ impl Socket {
                     hear(&answered, &text);
                 }
             }
-            answered.borrow_mut().clear(); // Pending requests fail with `Trouble::Lost`.
+            answered.borrow_mut().clear(); // Pending requests fail with `TransportError::Lost`.
         });
         Ok(Self { requests, waiting, last: Cell::new(0) })
     }
 
     /// Sends a request as a frame, and waits for the answer.
-    pub async fn ask(&self, request: &Request<'_>) -> Result<SocketAnswer, Trouble> {
+    pub async fn ask(&self, request: &Request<'_>) -> Result<SocketAnswer, TransportError> {
         self.last.set(self.last.get() + 1);
-        let frame = request.frame(self.last.get()).map_err(|_| Trouble::NotSent)?;
+        let frame = request.frame(self.last.get()).map_err(|_| TransportError::NotSent)?;
         let (answer, answered) = oneshot::channel();
         self.waiting.borrow_mut().insert(self.last.get(), answer);
-        self.requests.send(frame).map_err(|_| Trouble::NotSent)?;
-        tokio::time::timeout(ANSWER_PATIENCE, answered).await.map_err(|_| Trouble::Late)?.map_err(|_| Trouble::Lost)
+        self.requests.send(frame).map_err(|_| TransportError::NotSent)?;
+        tokio::time::timeout(ANSWER_TIMEOUT, answered)
+            .await
+            .map_err(|_| TransportError::Late)?
+            .map_err(|_| TransportError::Lost)
     }
 }
 

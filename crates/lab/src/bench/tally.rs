@@ -16,7 +16,7 @@ const LATENCY_US_MAX: u64 = 600_000_000;
 /// Significant digits of a latency.
 const DIGITS: u8 = 3;
 /// How many violations are listed. All are counted.
-const VIOLATIONS_TOLD_MAX: usize = 20;
+const VIOLATIONS_REPORTED_MAX: usize = 20;
 
 /// In microseconds.
 pub type Latencies = Histogram<u64>;
@@ -35,7 +35,7 @@ pub struct Violations {
 impl Violations {
     pub fn add(&mut self, gateway: &str, violation: &Violation) {
         self.count += 1;
-        if self.told.len() < VIOLATIONS_TOLD_MAX {
+        if self.told.len() < VIOLATIONS_REPORTED_MAX {
             self.told.push(format!("{gateway}: {violation}"));
         }
     }
@@ -157,10 +157,13 @@ mod tests {
     #[test]
     fn all_broken_promises_are_counted_and_the_first_told() {
         let mut violations = Violations::default();
-        for _ in 0..VIOLATIONS_TOLD_MAX + 5 {
+        for _ in 0..VIOLATIONS_REPORTED_MAX + 5 {
             violations.add("g:1", &Violation::Unreadable("x".into()));
         }
-        assert_eq!((violations.told.len(), violations.count), (VIOLATIONS_TOLD_MAX, VIOLATIONS_TOLD_MAX as u64 + 5));
+        assert_eq!(
+            (violations.told.len(), violations.count),
+            (VIOLATIONS_REPORTED_MAX, VIOLATIONS_REPORTED_MAX as u64 + 5)
+        );
         assert_eq!(violations.told[0], "g:1: an answer cannot be read: x");
     }
 }

@@ -7,7 +7,7 @@
 //! `read_back.rs` supplies the history of each channel from one gateway, oldest first.
 
 use super::answer::{Expected, MessageJson};
-use super::outcome_log::{Fate, OutcomeLog, Place};
+use super::outcome_log::{AckedPost, Fate, OutcomeLog};
 use super::tally::Violations;
 use super::text::PostName;
 use super::violation::Violation;
@@ -87,7 +87,7 @@ impl<'a> Verifier<'a> {
         self.violations.add(self.gateway, &violation);
     }
 
-    fn once(&mut self, Place { post, id }: Place) -> Result<(), Violation> {
+    fn once(&mut self, AckedPost { post, id }: AckedPost) -> Result<(), Violation> {
         match self.seen.insert(post, id) {
             Some(first) => Err(Violation::Doubled { post, first, second: id }),
             None => Ok(()),
@@ -113,12 +113,12 @@ impl<'a> Verifier<'a> {
         Ok(())
     }
 
-    fn by_its_writer(&self, Place { post, id }: Place, user: &str) -> Result<(), Violation> {
+    fn by_its_writer(&self, AckedPost { post, id }: AckedPost, user: &str) -> Result<(), Violation> {
         let is_right = self.expected.callers.writer_of(user, post) == Some(post.writer);
         is_right.then_some(()).ok_or_else(|| Violation::OtherUser { id, writer: post.writer, user: user.to_owned() })
     }
 
-    fn stars_of(&mut self, Place { post, id }: Place, message: &MessageJson<'_>) {
+    fn stars_of(&mut self, AckedPost { post, id }: AckedPost, message: &MessageJson<'_>) {
         let mut wanted = self.stars.remove(&id).unwrap_or_default();
         for user in &message.starred_by {
             let writer = self.expected.callers.writer_of(user, post);
@@ -168,7 +168,7 @@ mod tests {
             outcome_log.acknowledge(name, Timestamp(id)).expect("ids grow");
         }
         outcome_log.refuse(post(1, 1));
-        let place = Place { post: post(0, 0), id: Timestamp(10) };
+        let place = AckedPost { post: post(0, 0), id: Timestamp(10) };
         outcome_log.star(1, place, true);
         outcome_log.doubt_star(0, place);
         let channels = vec!["a".to_owned(), "b".to_owned()];

@@ -5,7 +5,7 @@
 
 use super::Part;
 use super::page::Mirror;
-use super::phases::{Day, PATIENCE, Pace, beside, turn, until};
+use super::phases::{Day, Pace, TIMEOUT, beside, turn, until};
 use super::servers::Session;
 use super::socket::Answer;
 use crate::LabError;
@@ -93,7 +93,7 @@ impl Day<'_> {
         });
         let posts =
             stream::iter(conversations).for_each_concurrent(POSTS_AT_ONCE, |(number, _)| self.post_by_phone(number));
-        if timeout(PATIENCE, posts).await.is_err() {
+        if timeout(TIMEOUT, posts).await.is_err() {
             self.office.report.borrow_mut().give_up(1);
         }
         sleep(self.plan.period()).await; // The search index takes a step every 10 s.
@@ -132,7 +132,7 @@ impl Day<'_> {
             for page in &pages {
                 page.reconnect();
             }
-            self.wait_for(&pages, PATIENCE, |page| page.is_settled.get()).await;
+            self.wait_for(&pages, TIMEOUT, |page| page.is_settled.get()).await;
         };
         let phase = self.phase("reconnections", reconnections).await;
         let rest_after = self.rest().await;
@@ -144,7 +144,7 @@ impl Day<'_> {
         let pages = self.pages(0..self.plan.people);
         let length = self.plan.period() / 2;
         self.wait_for_deliveries().await;
-        until(PATIENCE, || pages.iter().all(|page| page.has_stored_moves())).await;
+        until(TIMEOUT, || pages.iter().all(|page| page.has_stored_moves())).await;
         self.office.is_muted.set(true);
         let rest = self.rest().await;
 
@@ -166,7 +166,7 @@ impl Day<'_> {
                 turn(begun, number, readers.len() as f64 / length.as_secs_f64()).await;
                 count += page.release_moves();
             }
-            self.wait_for(readers, PATIENCE, |page| page.has_stored_moves()).await;
+            self.wait_for(readers, TIMEOUT, |page| page.has_stored_moves()).await;
         };
         let phase = self.phase("read positions", moves).await;
         self.add_cost("read_position", count, phase, &[rest]);

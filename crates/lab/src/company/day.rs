@@ -2,7 +2,7 @@
 
 use super::chart::{Chart, EVERYBODY};
 use super::office::Office;
-use super::phases::{Day, PATIENCE, Pace, beside};
+use super::phases::{Day, Pace, TIMEOUT, beside};
 use super::report::Report;
 use super::servers::{Servers, Session};
 use super::{EARLY, Part, Plan};
@@ -145,7 +145,7 @@ impl Day<'_> {
         self.servers.kill("gateway-1".to_owned());
 
         sleep(self.plan.period()).await;
-        self.wait_for(&self.pages(0..self.plan.people), PATIENCE, |page| page.line.is_live.get()).await;
+        self.wait_for(&self.pages(0..self.plan.people), TIMEOUT, |page| page.line.is_live.get()).await;
     }
 
     async fn rush(&self) -> Result<(), LabError> {

@@ -1,4 +1,4 @@
-//! `lockstep bench --company`: people who use a closed cluster as the web page does.
+//! `lockstep bench --company`: people who use a cluster with accounts as the web page does.
 //!
 //! They arrive, talk, and lose first a gateway and then the primary. Each person must get each of their messages once.
 //! All people share one thread, because they share the machine with the cluster.

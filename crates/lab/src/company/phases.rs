@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 use tokio::time::{interval, sleep, sleep_until, timeout};
 
 /// How long the last work of a phase may take.
-pub const PATIENCE: Duration = Duration::from_secs(30);
+pub const TIMEOUT: Duration = Duration::from_secs(30);
 const LOOK: Duration = Duration::from_millis(20);
 const POSTS_PER_SEARCH: usize = 20;
 const TYPING: Duration = Duration::from_millis(500);
@@ -30,16 +30,16 @@ pub struct Pace {
     /// The next person waits while so many are not in yet.
     pub at_once: usize,
     /// From the time at which the last person is due.
-    pub patience: Duration,
+    pub timeout: Duration,
 }
 
 impl Pace {
     /// As fast as the servers go without overload.
-    pub const GENTLE: Self = Self { rate: 400.0, at_once: 100, patience: Duration::from_secs(150) };
+    pub const GENTLE: Self = Self { rate: 400.0, at_once: 100, timeout: Duration::from_secs(150) };
 
     /// On time, whatever the cluster does.
     pub fn fixed(rate: f64) -> Self {
-        Self { rate, at_once: usize::MAX, patience: Duration::from_secs(70) }
+        Self { rate, at_once: usize::MAX, timeout: Duration::from_secs(70) }
     }
 }
 
@@ -130,14 +130,14 @@ impl<'d> Day<'d> {
     pub async fn wait_for_deliveries(&self) -> usize {
         let missing = || self.office.delivery_check.borrow().missing;
         sleep(TYPING + LOOK).await;
-        until(PATIENCE, || missing() == 0).await;
+        until(TIMEOUT, || missing() == 0).await;
         missing()
     }
 
     /// Those of these people who have no page open one. They take the `mirrors` in their order, or have new browsers.
     pub async fn arrive(&self, people: Range<usize>, pace: Pace, session: Session, mirrors: Vec<Mirror>) {
         let absent = Vec::from_iter(people.clone().filter(|person| self.page(*person).is_none()));
-        let limit = Duration::from_secs_f64(absent.len() as f64 / pace.rate) + pace.patience;
+        let limit = Duration::from_secs_f64(absent.len() as f64 / pace.rate) + pace.timeout;
         let begun = Instant::now();
         let open_all = async {
             let mut mirrors = mirrors.into_iter();

@@ -3,7 +3,7 @@
 use super::chart::Chart;
 use super::office::Office;
 use super::page::{Mirror, Page, Person};
-use super::phases::{PATIENCE, until};
+use super::phases::{TIMEOUT, until};
 use crate::LabError;
 use lockstep_client::Gateway;
 use std::rc::Rc;
@@ -25,7 +25,7 @@ pub async fn record(gateway: Gateway, person: &Person) -> Result<[Vec<String>; 3
 
 async fn until_settled(office: &Office, page: &Page) -> Result<Vec<String>, LabError> {
     *page.line.recording.borrow_mut() = Some(Vec::new());
-    let is_settled = until(PATIENCE, || page.is_settled.get()).await;
+    let is_settled = until(TIMEOUT, || page.is_settled.get()).await;
     page.stop();
 
     let report = office.report.borrow();

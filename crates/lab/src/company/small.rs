@@ -7,7 +7,7 @@ use super::chart::{self, Chart, EVERYBODY, Kind};
 use super::founding::{accounts, opening, reading};
 use super::office::Office;
 use super::page::{Mirror, Page, Person};
-use super::phases::{PATIENCE, until};
+use super::phases::{TIMEOUT, until};
 use super::servers::Session;
 use lockstep_chat::{
     Action, AddUser, CloseCluster, CreateToken, Invalid, RecordTokenUse, TokenHash, TokenKind, UserName,
@@ -157,7 +157,7 @@ impl SmallCompany {
 
     async fn wait_for(&self, subject: &str, is_done: impl Fn() -> bool) {
         let has_faults = || !self.office.report.borrow().faults.is_empty();
-        let has_ended = until(PATIENCE, || is_done() || has_faults()).await;
+        let has_ended = until(TIMEOUT, || is_done() || has_faults()).await;
         assert!(has_ended && !has_faults(), "{subject} has not finished: {:?}", self.office.report.borrow().faults);
     }
 }

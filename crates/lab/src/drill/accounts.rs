@@ -15,7 +15,7 @@ pub const HOST: &str = "drill-host";
 /// How many accounts are made at the same time: each takes two processes.
 const AT_ONCE: usize = 4;
 
-/// The tokens by user. There are none in an open cluster.
+/// The tokens by user. There are none in a cluster without accounts.
 #[derive(Clone, Debug, Default)]
 pub struct Tokens(BTreeMap<String, String>);
 

@@ -10,7 +10,7 @@ use super::history::{
 };
 use lockstep_chat::Refusal;
 use lockstep_client::Gateway;
-use lockstep_client::connection::{Connection, Trouble};
+use lockstep_client::connection::{Connection, TransportError};
 use lockstep_client::request::Encoder;
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, VecDeque};
@@ -97,7 +97,7 @@ impl Shared {
 }
 
 /// The outcome of one try.
-enum Told {
+enum TryOutcome {
     Answered(Answer, Option<Receipt>),
     /// This try had no effect, and will have none.
     Refused,
@@ -162,15 +162,15 @@ impl Client {
         let outcome = loop {
             tries += 1;
             let told = self.ask(gateway, &operation, &key).await;
-            in_doubt |= operation.is_write() && matches!(told, Told::Unknown);
+            in_doubt |= operation.is_write() && matches!(told, TryOutcome::Unknown);
             match told {
-                Told::Answered(answer, receipt) => break Some((answer, receipt)),
-                Told::Aborted => {
+                TryOutcome::Answered(answer, receipt) => break Some((answer, receipt)),
+                TryOutcome::Aborted => {
                     in_doubt = false;
                     break None;
                 }
-                Told::Refused | Told::Unknown if self.gives_up(&operation) => break None,
-                Told::Refused | Told::Unknown => gateway = (gateway + 1) % self.connections.len(),
+                TryOutcome::Refused | TryOutcome::Unknown if self.gives_up(&operation) => break None,
+                TryOutcome::Refused | TryOutcome::Unknown => gateway = (gateway + 1) % self.connections.len(),
             }
             tokio::time::sleep(PAUSE).await;
         };
@@ -217,14 +217,14 @@ impl Client {
         self.shared.record.borrow_mut().add(call);
     }
 
-    async fn ask(&mut self, gateway: usize, operation: &Operation, key: &str) -> Told {
+    async fn ask(&mut self, gateway: usize, operation: &Operation, key: &str) -> TryOutcome {
         let Self { shared, connections, encoder, .. } = self;
         let address = &shared.gateways[gateway];
         let request = answer::encode(&shared.names, encoder, address, operation, key);
         match connections[gateway].ask(request).await {
             Ok(answer) => judge(&shared.names, answer.status, answer.receipt, answer.body),
-            Err(Trouble::NotSent) => Told::Refused,
-            Err(Trouble::Lost | Trouble::Late | Trouble::Malformed(_)) => Told::Unknown,
+            Err(TransportError::NotSent) => TryOutcome::Refused,
+            Err(TransportError::Lost | TransportError::Late | TransportError::Malformed(_)) => TryOutcome::Unknown,
         }
     }
 
@@ -281,18 +281,18 @@ impl Client {
 }
 
 /// Maps a status to the outcome of this try.
-fn judge(names: &Names, status: u16, (view, index): (Option<u64>, Option<u64>), body: &[u8]) -> Told {
+fn judge(names: &Names, status: u16, (view, index): (Option<u64>, Option<u64>), body: &[u8]) -> TryOutcome {
     match status {
         200 | 201 => {
             let receipt = view.zip(index).map(|(view, index)| Receipt { view, index });
-            Told::Answered(answer::decode(names, body), receipt)
+            TryOutcome::Answered(answer::decode(names, body), receipt)
         }
-        404 => Told::Answered(Answer::NotFound, None),
-        409 => Told::Aborted,
-        503 => Told::Refused,
-        422 if String::from_utf8_lossy(body).contains(Refusal::NoRoomForTexts.code().name()) => Told::Refused,
-        500.. => Told::Unknown,
-        _ => Told::Answered(Answer::Unreadable, None),
+        404 => TryOutcome::Answered(Answer::NotFound, None),
+        409 => TryOutcome::Aborted,
+        503 => TryOutcome::Refused,
+        422 if String::from_utf8_lossy(body).contains(Refusal::NoRoomForTexts.code().name()) => TryOutcome::Refused,
+        500.. => TryOutcome::Unknown,
+        _ => TryOutcome::Answered(Answer::Unreadable, None),
     }
 }
 
@@ -303,12 +303,12 @@ mod tests {
     fn told(status: u16) -> &'static str {
         let names = Names { run: String::new() };
         match judge(&names, status, (Some(1), Some(2)), b"") {
-            Told::Answered(Answer::NotFound, None) => "not found",
-            Told::Answered(Answer::Unreadable, _) => "unreadable",
-            Told::Answered(..) => "answered",
-            Told::Refused => "refused",
-            Told::Aborted => "aborted",
-            Told::Unknown => "unknown",
+            TryOutcome::Answered(Answer::NotFound, None) => "not found",
+            TryOutcome::Answered(Answer::Unreadable, _) => "unreadable",
+            TryOutcome::Answered(..) => "answered",
+            TryOutcome::Refused => "refused",
+            TryOutcome::Aborted => "aborted",
+            TryOutcome::Unknown => "unknown",
         }
     }
 
@@ -320,7 +320,7 @@ mod tests {
         );
         assert_eq!([500, 503, 504].map(told), ["unknown", "refused", "unknown"]);
         let full = judge(&Names { run: String::new() }, 422, (None, None), br#"{"code":"disk_full"}"#);
-        assert!(matches!(full, Told::Refused));
+        assert!(matches!(full, TryOutcome::Refused));
     }
 
     /// Makes one call to a fake gateway, which sends one answer of `script` on each connection.

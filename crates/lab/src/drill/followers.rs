@@ -22,7 +22,7 @@ const TIMEOUT: Duration = Duration::from_secs(300);
 
 /// The events that one follower received.
 #[derive(Default)]
-struct Told {
+struct Received {
     /// The position of each event, and the message id if the event is a post.
     events: Vec<(Option<Position>, Option<Id>)>,
     /// The number of `reset` events, which announce lost events.
@@ -30,14 +30,14 @@ struct Told {
     failure: Option<String>,
 }
 
-impl Told {
+impl Received {
     fn positions(&self) -> impl Iterator<Item = Position> {
         self.events.iter().filter_map(|(at, _)| *at)
     }
 }
 
 pub struct Followers {
-    all: Vec<(String, Rc<RefCell<Told>>)>,
+    all: Vec<(String, Rc<RefCell<Received>>)>,
     tasks: Vec<actix_rt::task::JoinHandle<()>>,
 }
 
@@ -73,7 +73,7 @@ impl Followers {
         let (mut all, mut tasks) = (Vec::new(), Vec::new());
         for number in 0..EACH * gateways.len() {
             let place = number % gateways.len();
-            let told = Rc::<RefCell<Told>>::default();
+            let told = Rc::<RefCell<Received>>::default();
             all.push((gateways[place].name().to_owned(), told.clone()));
             let client = tokens.client(WATCHER, gateways)?.patient_for(TIMEOUT);
             let mut events = client.follow(&[], None).beginning_at(place);
@@ -91,7 +91,7 @@ impl Followers {
         };
         let posted: BTreeSet<Id> = calls.iter().filter_map(posted).collect();
         let begun = Instant::now();
-        let has_last = |told: &Rc<RefCell<Told>>| {
+        let has_last = |told: &Rc<RefCell<Received>>| {
             let told = told.borrow();
             let last = told.events.iter().rev().find_map(|(_, id)| *id);
             told.failure.is_some() || last >= posted.last().copied()
@@ -108,7 +108,7 @@ impl Followers {
     }
 }
 
-async fn follow(mut events: Events, told: Rc<RefCell<Told>>) {
+async fn follow(mut events: Events, told: Rc<RefCell<Received>>) {
     loop {
         match events.next().await {
             Ok(Event { r#type, .. }) if r#type == "reset" => told.borrow_mut().resets += 1,
@@ -126,7 +126,7 @@ async fn follow(mut events: Events, told: Rc<RefCell<Told>>) {
 }
 
 /// Followers begin and end at different moments, so only events within the follower's own span count.
-fn gaps(told: &Told, of_all: &HashSet<Position>) -> usize {
+fn gaps(told: &Received, of_all: &HashSet<Position>) -> usize {
     let own: HashSet<Position> = told.positions().collect();
     let places = own.iter().map(Position::sort_key);
     let (Some(first), Some(last)) = (places.clone().min(), places.max()) else { return 0 };
@@ -134,7 +134,7 @@ fn gaps(told: &Told, of_all: &HashSet<Position>) -> usize {
 }
 
 /// `of_all` has the event ids of all followers together.
-fn judge(gateway: &str, told: &Told, posted: &BTreeSet<Id>, of_all: &HashSet<Position>) -> Followed {
+fn judge(gateway: &str, told: &Received, posted: &BTreeSet<Id>, of_all: &HashSet<Position>) -> Followed {
     let places: Vec<_> = told.events.iter().map(|(at, _)| at.map(|at| at.sort_key())).collect();
     let seen: BTreeSet<Id> = told.events.iter().filter_map(|(_, id)| *id).collect();
     let missed: Vec<&Id> = posted.difference(&seen).collect();
@@ -154,16 +154,16 @@ fn judge(gateway: &str, told: &Told, posted: &BTreeSet<Id>, of_all: &HashSet<Pos
 mod tests {
     use super::*;
 
-    fn told(events: &[(&str, Option<u64>)]) -> Told {
+    fn told(events: &[(&str, Option<u64>)]) -> Received {
         let event = |(at, id): &(&str, Option<u64>)| (at.parse().ok(), id.map(Id));
-        Told { events: events.iter().map(event).collect(), ..Told::default() }
+        Received { events: events.iter().map(event).collect(), ..Received::default() }
     }
 
     #[test]
     fn s6_followers_get_the_same_event_ids_within_their_common_span() {
         let all = [("3-1-0", None), ("3-1-1", None), ("4-2-0", None)];
         let of_all: HashSet<Position> = told(&all).positions().collect();
-        let is_wrong = |own: Told| judge("g", &own, &BTreeSet::new(), &of_all).is_wrong();
+        let is_wrong = |own: Received| judge("g", &own, &BTreeSet::new(), &of_all).is_wrong();
         assert!(!is_wrong(told(&all[1..])), "a follower may begin later");
         assert!(!is_wrong(told(&all[..2])), "a follower may end earlier");
         assert!(is_wrong(told(&[all[0], all[2]])), "an event is missing");

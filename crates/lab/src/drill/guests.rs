@@ -24,7 +24,7 @@ const GUESTS: u32 = 2;
 /// The type of the event that says that others were lost.
 const RESET: &str = "reset";
 /// How many findings are listed. All are counted.
-const TOLD_MAX: usize = 20;
+const REPORTED_MAX: usize = 20;
 
 pub fn names() -> Vec<String> {
     (0..GUESTS).map(|number| format!("drill-guest-{number}")).collect()
@@ -64,7 +64,7 @@ impl Private {
     }
 
     fn tell(&mut self, text: String) {
-        if self.told.len() < TOLD_MAX {
+        if self.told.len() < REPORTED_MAX {
             self.told.push(text);
         }
     }

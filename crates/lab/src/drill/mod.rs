@@ -7,7 +7,7 @@
 //! the data of all gateways, and checks that the record is linearizable.
 //!
 //! Reading order: `fault` and `nemesis` (faults), `cluster`, `links`, `disk` and `watch` (the cluster), `history`,
-//! `answer` and `client` (the load and its record), `followers` (events), `accounts` and `guests` (a closed cluster),
+//! `answer` and `client` (the load and its record), `followers` (events), `accounts` and `guests` (a cluster with accounts),
 //! `wire`, `scribe` (deletions, threads, extras and mentions), `alerts` (S9), `checker`, `stage` (the steps of a drill),
 //! `finale`, `report` and `page`.
 //!
@@ -181,11 +181,11 @@ fn tell(arguments: &Arguments, report: &Report) -> ExitCode {
         (true, Err(error)) => complain(format_args!("lockstep: the report cannot be written: {error}")),
         (false, _) => write(format_args!("\n{report}")),
     }
-    tell_page(&path, written.err());
+    report_page(&path, written.err());
     if report.failures().is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-fn tell_page(path: &Path, error: Option<std::io::Error>) {
+fn report_page(path: &Path, error: Option<std::io::Error>) {
     match error {
         None => complain(format_args!("The same as a page, with a timeline: {}", path.display())),
         Some(error) => complain(format_args!("lockstep: {} cannot be written: {error}", path.display())),

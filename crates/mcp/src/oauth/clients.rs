@@ -4,7 +4,7 @@ use super::OauthError;
 use actix_web::{HttpRequest, web};
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{Invalid, Label};
-use lockstep_gateway::auth::seals::Sealed;
+use lockstep_gateway::auth::token_cipher::EncryptedToken;
 use lockstep_gateway::endpoint::Context;
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::http::{body, caller};
@@ -41,7 +41,7 @@ struct Registration {
     ends_at: Timestamp,
 }
 
-impl Sealed for Registration {
+impl EncryptedToken for Registration {
     const PURPOSE: &'static str = "client of OAuth";
 }
 
@@ -168,8 +168,8 @@ pub(super) async fn register(
         answer["client_name"] = json!(name);
     }
     let ends_at = Timestamp(now().0 + REGISTRATION_LIFE_US);
-    let seals = api.service.lasting_seals().await.map_err(ApiError::from)?;
-    answer["client_id"] = seals.seal(&Registration { client, ends_at })?.into();
+    let token_cipher = api.service.lasting_token_cipher().await.map_err(ApiError::from)?;
+    answer["client_id"] = token_cipher.encrypt(&Registration { client, ends_at })?.into();
     Ok(answer)
 }
 

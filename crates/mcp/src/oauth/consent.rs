@@ -11,7 +11,7 @@ use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
     AgentRefusal, Caller, Consent, GrantTerms, Invalid, Label, ReadAssistantPolicy, ReadChannel, Refusal, UserName,
 };
-use lockstep_gateway::auth::seals::Sealed;
+use lockstep_gateway::auth::token_cipher::EncryptedToken;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code, ServiceError};
 use lockstep_parse::names;
@@ -55,7 +55,7 @@ struct Request {
     ends_at: Timestamp,
 }
 
-impl Sealed for Request {
+impl EncryptedToken for Request {
     const PURPOSE: &'static str = "request of OAuth";
 }
 
@@ -68,7 +68,7 @@ pub struct AuthorizationCode {
     pub ends_at: Timestamp,
 }
 
-impl Sealed for AuthorizationCode {
+impl EncryptedToken for AuthorizationCode {
     const PURPOSE: &'static str = "code of OAuth";
 }
 
@@ -184,7 +184,7 @@ impl Endpoint for Open {
         let url = url.ok_or_else(|| Invalid::new("url", "must be the whole address, of at most 8,000 bytes"))?;
         let (request, host) = open(context, &url).await?;
         Reply::of(&AssistantRequest {
-            request: context.api.seals.seal(&request)?,
+            request: context.api.token_cipher.encrypt(&request)?,
             cancel_url: request.answer("error", "access_denied")?,
             name: request.name.to_string(),
             host,
@@ -231,14 +231,14 @@ impl Endpoint for Allow {
         context.caller.require_proof()?;
         context.check_writer(None).await?;
         let caller = Caller { user: context.me()?, proof: context.caller.proof };
-        let request = context.api.seals.open::<Request>(&sent.request);
+        let request = context.api.token_cipher.open::<Request>(&sent.request);
         let request = request.filter(|request| request.user == caller.user && request.ends_at > now());
         let request = request.ok_or_else(|| Invalid::new("request", "has expired; load the page again"))?;
         let terms = sent.terms.checked()?;
         check_terms(context, &terms).await?;
         let consent = Consent { name: request.name.clone(), host: request.receiver.clone(), terms };
         let ends_at = Timestamp(now().0 + CODE_LIFE_US);
-        let code = context.api.seals.seal(&AuthorizationCode {
+        let code = context.api.token_cipher.encrypt(&AuthorizationCode {
             caller,
             consent,
             binding: request.binding.clone(),

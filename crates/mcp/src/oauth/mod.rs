@@ -1,6 +1,6 @@
 //! OAuth 2.1 for public clients: the flow with a code and PKCE, for the one resource `/mcp`.
 //!
-//! The id of a registered client, a request and a code are seals, so nothing is stored before the token exists. The
+//! The id of a registered client, a request and a code are encrypted tokens, so nothing is stored before the token exists. The
 //! token lasts as long as its grant, and the primary checks it at each request. So there is no refresh token.
 
 mod clients;

@@ -67,7 +67,7 @@ pub(super) async fn exchange(
         return Err(OauthError::new("unsupported_grant_type", "send a form with grant_type=authorization_code"));
     }
     let sealed = form.get("code").unwrap_or_default();
-    let code = api.seals.open::<AuthorizationCode>(&sealed);
+    let code = api.token_cipher.open::<AuthorizationCode>(&sealed);
     let code = code.filter(|code| code.ends_at.min(code.consent.terms.ends_at) > now());
     let AuthorizationCode { caller, consent, binding, .. } =
         code.ok_or_else(|| invalid_grant("the code is unknown, or older than 5 minutes; connect again"))?;

@@ -6,7 +6,7 @@ use crate::error::{OutgoingError, Step};
 use bytes::Bytes;
 use futures_util::StreamExt;
 use std::time::Duration;
-use tokio::time::timeout;
+use tokio::time;
 use url::Url;
 
 /// The library does not show the progress of a request, so its timeout assumes this rate.
@@ -23,11 +23,11 @@ impl Client {
         bytes_max: usize,
     ) -> Result<http::Response<Vec<u8>>, OutgoingError> {
         let host = url.host_str().unwrap_or_default();
-        let patience = SILENCE_MAX + Duration::from_secs((body.len() / BYTES_PER_S_MIN) as u64);
-        let sent = timeout(patience, self.request((method, url), headers, body)).await;
+        let timeout = SILENCE_MAX + Duration::from_secs((body.len() / BYTES_PER_S_MIN) as u64);
+        let sent = time::timeout(timeout, self.request((method, url), headers, body)).await;
         let (head, mut parts) = sent.map_err(|_| silent(host))??.into_parts();
         let mut bytes = Vec::new();
-        while let Some(part) = timeout(SILENCE_MAX, parts.next()).await.map_err(|_| silent(host))?.transpose()? {
+        while let Some(part) = time::timeout(SILENCE_MAX, parts.next()).await.map_err(|_| silent(host))?.transpose()? {
             if bytes.len() + part.len() > bytes_max {
                 return Err(OutgoingError::new(host, Step::Answer, format!("its answer has over {bytes_max} bytes")));
             }

@@ -26,10 +26,10 @@ use tokio_rustls::client::TlsStream;
 use tokio_rustls::rustls::pki_types::CertificateDer;
 use tokio_rustls::rustls::pki_types::pem::PemObject;
 use url::Url;
-use wire::{PATIENCE, Scope, Wire, WireError};
+use wire::{Scope, TIMEOUT, Wire, WireError};
 
 /// The results `busy`, `unavailable` and `other` say nothing about a password (RFC 4511, appendix A).
-const SERVER_TROUBLES: [u32; 3] = [51, 52, 80];
+const SERVER_ERRORS: [u32; 3] = [51, 52, 80];
 
 /// They fit OpenLDAP, 389 Directory Server and Active Directory.
 pub const PEOPLE_FILTER: &str = "(|(objectClass=inetOrgPerson)(&(objectCategory=person)(objectClass=user)))";
@@ -100,7 +100,7 @@ impl Server {
         let url = Url::parse(&self.url).map_err(std::io::Error::other)?;
         let has_tls = url.scheme() == "ldaps";
         let address = format!("{}:{}", self.host(), url.port().unwrap_or(if has_tls { TLS_PORT } else { PORT }));
-        let stream = timeout(PATIENCE, TcpStream::connect(address)).await.map_err(|_| WireError::Silent)??;
+        let stream = timeout(TIMEOUT, TcpStream::connect(address)).await.map_err(|_| WireError::Silent)??;
         stream.set_nodelay(true)?;
         let mut wire = Wire::new(stream);
         if !has_tls {
@@ -114,7 +114,7 @@ impl Server {
         let authorities = CertificateDer::pem_slice_iter(pem).flatten().chain(policy.authorities.iter().cloned());
         let connector = TlsConnector::from(Policy::new(Vec::new(), authorities.collect()).tls()?);
         let name = server_name(&self.host()).map_err(|error| error.to_string())?;
-        let secured = timeout(PATIENCE, connector.connect(name, stream)).await;
+        let secured = timeout(TIMEOUT, connector.connect(name, stream)).await;
         secured.map_err(|_| WireError::Silent.to_string())?.map_err(|error| match error.to_string() {
             cause if cause.contains("certificate") => {
                 format!(
@@ -220,7 +220,7 @@ impl<'a> Ldap<'a> {
         let found = match answer {
             Ok(mut entries) => entries.pop(),
             Err(WireError::Refused { code: NO_SUCH_OBJECT, .. }) if !group.is_of_active_directory() => return Ok(None),
-            Err(WireError::Refused { code, .. }) if !SERVER_TROUBLES.contains(&code) => None,
+            Err(WireError::Refused { code, .. }) if !SERVER_ERRORS.contains(&code) => None,
             Err(error) => return Err(self.server.fault(&error, Step::Answer)),
         };
 
@@ -247,7 +247,7 @@ impl<'a> Ldap<'a> {
         let Some(person) = found.pop().filter(|person| found.is_empty() && person.is_active) else { return Ok(None) };
         match self.wire.bind(&person.dn, password).await {
             Ok(()) => Ok(Some(person)),
-            Err(WireError::Refused { code, .. }) if !SERVER_TROUBLES.contains(&code) => Ok(None),
+            Err(WireError::Refused { code, .. }) if !SERVER_ERRORS.contains(&code) => Ok(None),
             Err(error) => Err(server.fault(&error, Step::SignIn)),
         }
     }

@@ -12,7 +12,7 @@ use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::time::timeout;
 
 /// For the connection, and for each answer.
-pub(super) const PATIENCE: Duration = Duration::from_secs(15);
+pub(super) const TIMEOUT: Duration = Duration::from_secs(15);
 /// Below the default limits of OpenLDAP and Active Directory.
 const PAGE_SIZE: u32 = 500;
 /// For all answers to one search.
@@ -43,7 +43,7 @@ const PAGING: &str = "1.2.840.113556.1.4.319";
 pub(super) enum WireError {
     #[error("the connection has failed ({0}); check the address and the port")]
     Broken(#[from] io::Error),
-    #[error("no answer in {} s", PATIENCE.as_secs())]
+    #[error("no answer in {} s", TIMEOUT.as_secs())]
     Silent,
     #[error("the answer is no LDAP; check the port, and whether it needs ldaps://")]
     Malformed,
@@ -122,7 +122,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Wire<S> {
             self.stream.write_all(&message).await?;
             self.stream.flush().await
         };
-        Ok(timeout(PATIENCE, sent).await.map_err(|_| WireError::Silent)??)
+        Ok(timeout(TIMEOUT, sent).await.map_err(|_| WireError::Silent)??)
     }
 
     async fn read_message(&mut self) -> Result<Vec<u8>, WireError> {
@@ -143,7 +143,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Wire<S> {
     }
 
     async fn receive(&mut self) -> Result<Answer, WireError> {
-        let message = timeout(PATIENCE, self.read_message()).await.map_err(|_| WireError::Silent)??;
+        let message = timeout(TIMEOUT, self.read_message()).await.map_err(|_| WireError::Silent)??;
         match Answer::parse(Reader(&message)) {
             Some((id, answer)) if id == self.id => Ok(answer),
             // The server says why it disconnects.

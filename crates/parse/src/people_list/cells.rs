@@ -2,13 +2,13 @@
 
 /// A place in a cell. Only a quotation mark at its start begins a quote.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Place {
+enum LexerState {
     Start,
     Plain,
     Quoted,
 }
 
-impl Place {
+impl LexerState {
     /// Moves past a letter. Returns whether it ends the cell.
     fn pass(&mut self, letter: char, separators: &[char]) -> bool {
         let is_end = *self != Self::Quoted && separators.contains(&letter);
@@ -33,7 +33,7 @@ pub(super) struct Row<'a> {
 
 /// Leaves out the rows that are empty or only draw a line. A quoted cell may have line breaks.
 pub(super) fn rows(list: &str, separator: char) -> Vec<Row<'_>> {
-    let mut place = Place::Start;
+    let mut place = LexerState::Start;
     let mut end = 0;
     let mut all = Vec::new();
     for (line, piece) in (1..).zip(pieces(list)) {
@@ -42,9 +42,9 @@ pub(super) fn rows(list: &str, separator: char) -> Vec<Row<'_>> {
         match all.last_mut() {
             Some(Row { text, is_open: is_open @ true, .. }) => {
                 *text = &list[end - piece.len() - text.len()..end];
-                *is_open = place == Place::Quoted;
+                *is_open = place == LexerState::Quoted;
             }
-            _ => all.push(Row { line, text: piece, cells: Vec::new(), is_open: place == Place::Quoted }),
+            _ => all.push(Row { line, text: piece, cells: Vec::new(), is_open: place == LexerState::Quoted }),
         }
     }
     all.retain(|row| row.text.contains(char::is_alphanumeric));
@@ -65,7 +65,7 @@ pub(super) fn pieces(text: &str) -> impl Iterator<Item = &str> {
 }
 
 pub(super) fn cells<'a>(line: &'a str, separators: &[char]) -> Vec<&'a str> {
-    let mut place = Place::Start;
+    let mut place = LexerState::Start;
     Vec::from_iter(line.split(|letter| place.pass(letter, separators)).map(|cell| {
         let cell = cell.trim_matches(is_blank);
         // Exports write ="…" so that a spreadsheet keeps a cell as text.

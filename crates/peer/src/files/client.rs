@@ -19,8 +19,8 @@ use std::time::{Duration, Instant};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 use tokio::time::MissedTickBehavior;
 
-/// The most pieces that are under way to or from one node. It bounds the memory of that node.
-const PIECES_MAX: usize = 8;
+/// The most chunks that are under way to or from one node. It bounds the memory of that node.
+const CHUNKS_MAX: usize = 8;
 const OPEN_TIMEOUT: Duration = Duration::from_secs(3);
 /// A pipe is closed after this many beats without a frame. With open requests, the node has then ignored as many pings.
 const SILENT_BEATS_MAX: u32 = 5;
@@ -37,7 +37,7 @@ struct Asked {
 #[derive(Clone)]
 struct Link {
     requests: mpsc::UnboundedSender<Asked>,
-    pieces: std::sync::Arc<Semaphore>,
+    chunks: std::sync::Arc<Semaphore>,
     /// The cluster's secret when the pipe was opened.
     secret: std::sync::Arc<str>,
 }
@@ -62,28 +62,28 @@ impl FileClient {
         let open = || {
             let (requests, waiting) = mpsc::unbounded_channel();
             actix_rt::spawn(run(self.http.clone(), url(to, "files"), waiting));
-            Link { requests, pieces: Semaphore::new(PIECES_MAX).into(), secret }
+            Link { requests, chunks: Semaphore::new(CHUNKS_MAX).into(), secret }
         };
         links.entry(to.clone()).or_insert_with(open).clone()
     }
 
-    /// How many pieces are under way to or from a node.
+    /// How many chunks are under way to or from a node.
     pub fn load(&self, to: &Address) -> usize {
-        self.links.borrow().get(to).map_or(0, |link| PIECES_MAX - link.pieces.available_permits())
+        self.links.borrow().get(to).map_or(0, |link| CHUNKS_MAX - link.chunks.available_permits())
     }
 
-    /// Waits as long as the pipe lives. A piece in the answer matches its hash.
+    /// Waits as long as the pipe lives. A chunk in the answer matches its hash.
     pub async fn ask(&self, to: &Address, request: FileRequest) -> Result<FileAnswer, Unanswered> {
-        let Link { requests, pieces, .. } = self.link(to);
-        let wanted = if let FileRequest::Get(piece) = request { Some(piece) } else { None };
+        let Link { requests, chunks, .. } = self.link(to);
+        let wanted = if let FileRequest::Get(chunk) = request { Some(chunk) } else { None };
         let permit = match request {
-            FileRequest::Put { .. } | FileRequest::Get(_) => pieces.acquire_owned().await.ok(),
+            FileRequest::Put { .. } | FileRequest::Get(_) => chunks.acquire_owned().await.ok(),
             FileRequest::Targets | FileRequest::Complete { .. } => None,
         };
         let (reply, answered) = oneshot::channel();
         requests.send(Asked { request, reply, permit }).map_err(|_| Unanswered::Unreached)?;
         match answered.await.map_err(|_| Unanswered::Lost)? {
-            FileAnswer::Piece(bytes) if !wanted.is_some_and(|piece| piece.matches(&bytes)) => Err(Unanswered::Lost),
+            FileAnswer::Piece(bytes) if !wanted.is_some_and(|chunk| chunk.matches(&bytes)) => Err(Unanswered::Lost),
             answer => Ok(answer),
         }
     }

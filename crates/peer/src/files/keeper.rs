@@ -11,7 +11,7 @@ use futures_util::{StreamExt, stream};
 use lockstep_actors::Node;
 use lockstep_actors::files::{FileAnswer, FileFolder, FileRequest};
 use lockstep_chat::files::stored;
-use lockstep_chat::{FileId, Manifest, PIECE_BYTES, Piece};
+use lockstep_chat::{FILE_CHUNK_BYTES, FileChunk, FileId, Manifest};
 use lockstep_protocol::disk_level::DiskLevel;
 use lockstep_protocol::ids::Address;
 use std::cell::RefCell;
@@ -21,10 +21,10 @@ use std::rc::{Rc, Weak};
 use std::time::Duration;
 use tokio::sync::{RwLock, Semaphore};
 
-/// The most pieces that the node checks at once, over all files. It fetches as many.
-pub(super) const PIECES_MAX: usize = 8;
-/// After this time, another source is asked for a piece. The first one's disk may hang.
-const PIECE_TIMEOUT: Duration = Duration::from_secs(60);
+/// The most chunks that the node checks at once, over all files. It fetches as many.
+pub(super) const CHUNKS_MAX: usize = 8;
+/// After this time, another source is asked for a chunk. The first one's disk may hang.
+const CHUNK_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Why a file is not complete.
 #[derive(Debug, thiserror::Error)]
@@ -44,7 +44,7 @@ pub(super) enum Incomplete {
 pub struct Keeper {
     pub(super) node: Node,
     pub(super) client: FileClient,
-    /// Several pieces may be written to a draft at once. A check of the draft excludes them.
+    /// Several chunks may be written to a draft at once. A check of the draft excludes them.
     locks: Rc<RefCell<HashMap<FileId, Weak<RwLock<()>>>>>,
     /// Apart from the fetches, so that an upload does not wait behind the backlog of a joiner.
     checks: Rc<Semaphore>,
@@ -59,8 +59,8 @@ impl Keeper {
             node,
             client,
             locks: Rc::default(),
-            checks: Semaphore::new(PIECES_MAX).into(),
-            fetches: Semaphore::new(PIECES_MAX).into(),
+            checks: Semaphore::new(CHUNKS_MAX).into(),
+            fetches: Semaphore::new(CHUNKS_MAX).into(),
             failure: Rc::default(),
         }
     }
@@ -106,7 +106,7 @@ impl Keeper {
             FileRequest::Complete { manifest, sources } => {
                 self.complete(&manifest, &sources, DiskLevel::NoFiles).await.map(|()| FileAnswer::Holds(incarnation))
             }
-            FileRequest::Get(piece) => self.get(piece).await,
+            FileRequest::Get(chunk) => self.get(chunk).await,
         };
         answered.unwrap_or_else(|incomplete| match incomplete {
             Incomplete::NoRoom => FileAnswer::NoRoom,
@@ -131,7 +131,7 @@ impl Keeper {
     }
 
     async fn put(&self, id: FileId, number: u32, bytes: Bytes) -> Result<(), Incomplete> {
-        if number > u32::MAX / PIECE_BYTES || bytes.len() > PIECE_BYTES as usize {
+        if number > u32::MAX / FILE_CHUNK_BYTES || bytes.len() > FILE_CHUNK_BYTES as usize {
             return Err(io::Error::other("the piece lies beyond the largest file").into());
         }
         let lock = self.lock_of(id);
@@ -152,37 +152,37 @@ impl Keeper {
         disk_level
     }
 
-    async fn get(&self, piece: Piece) -> Result<FileAnswer, Incomplete> {
-        let found = self.on_disk(move |folder, node| match folder.read(&piece) {
+    async fn get(&self, chunk: FileChunk) -> Result<FileAnswer, Incomplete> {
+        let found = self.on_disk(move |folder, node| match folder.read(&chunk) {
             Some(bytes) => Ok(Ok(bytes)),
-            None => from_store(node, |store| stored::is_listed(store, piece.copy.id)).map(Err),
+            None => from_store(node, |store| stored::is_listed(store, chunk.copy.id)).map(Err),
         });
         match found.await? {
             Ok(bytes) => Ok(FileAnswer::Piece(bytes.into())),
             Err(is_listed) => {
                 // The caller may hold the lock of this file at its own node, so it must not wait for ours.
                 let keeper = self.clone();
-                actix_rt::spawn(async move { keeper.check(piece).await });
+                actix_rt::spawn(async move { keeper.check(chunk).await });
                 Ok(FileAnswer::Lacks { incarnation: self.node.me().incarnation, is_removed: !is_listed })
             }
         }
     }
 
-    /// Returns whether the copy has this piece intact. If not, its file enters the backlog.
-    pub(super) async fn check(&self, piece: Piece) -> bool {
-        if self.on_disk(move |folder, _| Ok(folder.read_copy(&piece).is_some())).await.unwrap_or(true) {
+    /// Returns whether the copy has this chunk intact. If not, its file enters the backlog.
+    pub(super) async fn check(&self, chunk: FileChunk) -> bool {
+        if self.on_disk(move |folder, _| Ok(folder.read_copy(&chunk).is_some())).await.unwrap_or(true) {
             return true;
         }
-        let id = piece.copy.id;
+        let id = chunk.copy.id;
         let lock = self.lock_of(id);
         // A file whose lock is taken is being completed.
         let Ok(_checking) = lock.try_write() else { return false };
         let demoted = self.on_disk(move |folder, _| {
-            let is_damaged = folder.has_copy(&piece.copy) && folder.read_copy(&piece).is_none();
-            if is_damaged { folder.demote(&piece.copy).map(|()| true) } else { Ok(false) }
+            let is_damaged = folder.has_copy(&chunk.copy) && folder.read_copy(&chunk).is_none();
+            if is_damaged { folder.demote(&chunk.copy).map(|()| true) } else { Ok(false) }
         });
         match demoted.await {
-            Ok(true) => log::warn!("file {id} is damaged at this node, in piece {}; fetching it again", piece.number),
+            Ok(true) => log::warn!("file {id} is damaged at this node, in piece {}; fetching it again", chunk.number),
             Ok(false) => {}
             Err(error) => log::warn!("file {id} is damaged at this node, and cannot be repaired: {error}"),
         }
@@ -190,7 +190,7 @@ impl Keeper {
         false
     }
 
-    /// Makes sure that the node has a durable copy. Pieces that are missing from the draft come from the node's own
+    /// Makes sure that the node has a durable copy. Chunks that are missing from the draft come from the node's own
     /// store, or from `sources`. None is written once the disk is `too_full`.
     pub(super) async fn complete(
         &self,
@@ -207,12 +207,12 @@ impl Keeper {
         if self.on_disk(move |folder, _| folder.trim_draft(&known).map(|()| folder.has_copy(&name))).await? {
             return Ok(());
         }
-        // A failure cancels no other piece, because none may still be written when the lock is released.
+        // A failure cancels no other chunk, because none may still be written when the lock is released.
         let failure = RefCell::new(Ok(()));
-        let pieces = stream::iter(manifest.pieces()).take_while(|_| std::future::ready(failure.borrow().is_ok()));
-        pieces
-            .for_each_concurrent(PIECES_MAX, async |piece| {
-                if let Err(incomplete) = self.complete_piece(piece, sources, too_full).await {
+        let chunks = stream::iter(manifest.chunks()).take_while(|_| std::future::ready(failure.borrow().is_ok()));
+        chunks
+            .for_each_concurrent(CHUNKS_MAX, async |chunk| {
+                if let Err(incomplete) = self.complete_chunk(chunk, sources, too_full).await {
                     *failure.borrow_mut() = Err(incomplete);
                 }
             })
@@ -223,32 +223,37 @@ impl Keeper {
         Ok(())
     }
 
-    async fn complete_piece(&self, piece: Piece, sources: &[Address], too_full: DiskLevel) -> Result<(), Incomplete> {
+    async fn complete_chunk(
+        &self,
+        chunk: FileChunk,
+        sources: &[Address],
+        too_full: DiskLevel,
+    ) -> Result<(), Incomplete> {
         let checking = self.checks.acquire().await;
-        let id = piece.copy.id;
-        let local = self.on_disk(move |folder, node| match folder.read_draft(&piece) {
+        let id = chunk.copy.id;
+        let local = self.on_disk(move |folder, node| match folder.read_draft(&chunk) {
             Some(_) => Ok(None),
-            None => from_store(node, |store| stored::piece(store, id, piece.number)).map(Some),
+            None => from_store(node, |store| stored::chunk(store, id, chunk.number)).map(Some),
         });
         let Some(stored) = local.await? else { return Ok(()) };
         self.require_space(too_full)?;
-        let (bytes, _permit) = if piece.matches(&stored) {
+        let (bytes, _permit) = if chunk.matches(&stored) {
             (stored.into(), checking)
         } else {
             drop((stored, checking));
             let fetching = self.fetches.acquire().await;
-            (self.fetch(piece, sources).await?, fetching)
+            (self.fetch(chunk, sources).await?, fetching)
         };
-        Ok(self.on_disk(move |folder, _| folder.write(id, piece.number, &bytes)).await?)
+        Ok(self.on_disk(move |folder, _| folder.write(id, chunk.number, &bytes)).await?)
     }
 
     /// Asks the source with the fewest open requests first, so that all links are used.
-    async fn fetch(&self, piece: Piece, sources: &[Address]) -> Result<Bytes, Incomplete> {
+    async fn fetch(&self, chunk: FileChunk, sources: &[Address]) -> Result<Bytes, Incomplete> {
         let mut sources = Vec::from_iter(sources.iter().filter(|source| **source != self.node.me().address));
         sources.sort_by_key(|source| self.client.load(source));
         let mut lacking = vec![self.node.me().incarnation];
         for source in sources {
-            match timeout(PIECE_TIMEOUT, self.client.ask(source, FileRequest::Get(piece))).await {
+            match timeout(CHUNK_TIMEOUT, self.client.ask(source, FileRequest::Get(chunk))).await {
                 Ok(Ok(FileAnswer::Piece(bytes))) => return Ok(bytes),
                 Ok(Ok(FileAnswer::Lacks { incarnation, .. })) => lacking.push(incarnation),
                 Ok(Ok(_) | Err(_)) | Err(_) => {}

@@ -11,7 +11,7 @@ use lockstep_actors::gateway::ClientRequest;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::files::stored;
 use lockstep_chat::{
-    Act, Action, FileId, Manifest, PIECE_BYTES, PieceHash, Proof, RecordAct, Refusal, SealFile, UserName,
+    Act, Action, ChunkHash, FILE_CHUNK_BYTES, FileId, Manifest, Proof, RecordAct, Refusal, SealFile, UserName,
 };
 use lockstep_protocol::ids::ViewNumber;
 use lockstep_protocol::operation::{Answer, Operation, OperationError, ScopedKey};
@@ -60,9 +60,9 @@ async fn move_one(keeper: &Keeper, id: FileId, bytes: u32) -> Result<(), String>
     let hashed = keeper.on_disk(move |_, node| {
         from_store(node, |store| {
             let hash = |number| {
-                stored::piece(store, id, number).map(|piece| (!piece.is_empty()).then(|| PieceHash::of(&piece)))
+                stored::chunk(store, id, number).map(|chunk| (!chunk.is_empty()).then(|| ChunkHash::of(&chunk)))
             };
-            (0..bytes.div_ceil(PIECE_BYTES)).map(hash).collect::<Result<Option<Vec<_>>, _>>()
+            (0..bytes.div_ceil(FILE_CHUNK_BYTES)).map(hash).collect::<Result<Option<Vec<_>>, _>>()
         })
     });
     // Without its parts, the file was deleted or moved meanwhile.

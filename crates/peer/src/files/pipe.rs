@@ -5,13 +5,13 @@
 //! | a message goes on, or ends | 0 or 1, the message's number (4, little-endian), and the next bytes |
 //! | acknowledgement of one frame | 2 |
 //!
-//! A message is a postcard value, and then the bytes of a piece. An answer has the number of its request. The shortest
+//! A message is a postcard value, and then the bytes of a chunk. An answer has the number of its request. The shortest
 //! message is sent first, so a small file does not wait for a large one.
 
 use super::pace::Pace;
 use bytes::buf::Chain;
 use bytes::{Buf, BufMut, Bytes, BytesMut};
-use lockstep_chat::PIECE_BYTES;
+use lockstep_chat::FILE_CHUNK_BYTES;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::collections::{HashMap, VecDeque};
@@ -20,8 +20,8 @@ use std::time::{Duration, Instant};
 const GOES_ON: u8 = 0;
 const ENDS: u8 = 1;
 const ACKNOWLEDGEMENT: u8 = 2;
-/// A piece with its request. The largest manifest is smaller.
-const MESSAGE_BYTES_MAX: usize = PIECE_BYTES as usize + 4_096;
+/// A chunk with its request. The largest manifest is smaller.
+const MESSAGE_BYTES_MAX: usize = FILE_CHUNK_BYTES as usize + 4_096;
 /// A message is interrupted only for a shorter one, so few are unfinished at once.
 const UNFINISHED_MAX: usize = 64;
 
@@ -93,7 +93,7 @@ impl Pipe {
         }
         self.acknowledgements.push_back(Bytes::from_static(&[ACKNOWLEDGEMENT]));
         if message.len() + frame.len() > MESSAGE_BYTES_MAX / 8 {
-            message.reserve(MESSAGE_BYTES_MAX - message.len()); // Doubling would take twice the memory of a piece.
+            message.reserve(MESSAGE_BYTES_MAX - message.len()); // Doubling would take twice the memory of a chunk.
         }
         message.put(frame);
         if kind == GOES_ON {
@@ -113,8 +113,8 @@ mod tests {
     #[test]
     fn a_short_message_overtakes_a_long_one_and_both_arrive_whole() {
         let (mut sender, mut receiver, now) = (Pipe::default(), Pipe::default(), Instant::now());
-        let piece = Bytes::from_iter((0..PIECE_BYTES).map(|at| (at % 251) as u8));
-        sender.send(1, &"long", piece.clone());
+        let chunk = Bytes::from_iter((0..FILE_CHUNK_BYTES).map(|at| (at % 251) as u8));
+        sender.send(1, &"long", chunk.clone());
         let mut frames = Vec::from_iter(std::iter::from_fn(|| sender.next_frame(now)));
         assert_eq!(frames.len(), 2, "the window is full");
         sender.send(2, &"short", Bytes::new());
@@ -127,7 +127,7 @@ mod tests {
             }
             frames.extend(std::iter::from_fn(|| sender.next_frame(now)));
         }
-        let expected = [(2, "short", Bytes::new()), (1, "long", piece)];
+        let expected = [(2, "short", Bytes::new()), (1, "long", chunk)];
         assert!(received == expected.map(|(number, value, bytes)| Received { number, value: value.to_owned(), bytes }));
     }
 

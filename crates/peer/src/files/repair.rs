@@ -1,14 +1,14 @@
 //! The tasks that keep a data node's folder of files equal to its store: they fetch the backlog, delete removed
 //! files, and look for damage.
 
-use super::keeper::{Incomplete, Keeper, PIECES_MAX, from_store};
+use super::keeper::{CHUNKS_MAX, Incomplete, Keeper, from_store};
 use super::mover;
 use actix_rt::time::{sleep, timeout};
 use futures_util::{StreamExt, stream};
 use lockstep_actors::files::sweep::sweep;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::files::stored;
-use lockstep_chat::{FileId, Manifest, PIECE_BYTES};
+use lockstep_chat::{FILE_CHUNK_BYTES, FileId, Manifest};
 use lockstep_protocol::disk_level::DiskLevel;
 use serde::{Deserialize, Serialize};
 use std::cell::Cell;
@@ -25,7 +25,7 @@ const SWEEP_PAUSE_MIN: Duration = Duration::from_secs(2);
 const SWEEP_PAUSE_MAX: Duration = Duration::from_secs(300);
 const SCRUB_FIRST_AFTER: Duration = Duration::from_secs(600);
 const SCRUB_PERIOD: Duration = Duration::from_secs(24 * 3_600);
-/// The scrub pauses this long after a whole piece, and a tenth of it after a small file.
+/// The scrub pauses this long after a whole chunk, and a tenth of it after a small file.
 const SCRUB_PAUSE: Duration = Duration::from_millis(250);
 
 /// The result of reading all copies of one node.
@@ -94,7 +94,7 @@ impl Keeper {
                     obstacle.set(Some(incomplete));
                 }
             };
-            stream::iter(lacking).for_each_concurrent(2 * PIECES_MAX, fetch).await;
+            stream::iter(lacking).for_each_concurrent(2 * CHUNKS_MAX, fetch).await;
         }
     }
 
@@ -145,7 +145,7 @@ impl Keeper {
         }
     }
 
-    /// Reads all copies, with a pause after each piece. It begins at a random file, because a restart may end it early.
+    /// Reads all copies, with a pause after each chunk. It begins at a random file, because a restart may end it early.
     pub(crate) async fn check_all(&self, pause: Duration) -> io::Result<FileCheck> {
         let mut ids = self
             .on_disk(|_, node| {
@@ -173,12 +173,12 @@ impl Keeper {
     }
 
     async fn is_intact(&self, manifest: &Manifest, pause: Duration) -> bool {
-        for piece in manifest.pieces() {
-            if !self.check(piece).await {
+        for chunk in manifest.chunks() {
+            if !self.check(chunk).await {
                 return false;
             }
             if !pause.is_zero() {
-                sleep(if manifest.bytes < PIECE_BYTES / 10 { pause / 10 } else { pause }).await;
+                sleep(if manifest.bytes < FILE_CHUNK_BYTES / 10 { pause / 10 } else { pause }).await;
             }
         }
         true

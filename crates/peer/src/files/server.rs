@@ -38,8 +38,8 @@ async fn exchange(keeper: &Keeper, session: &mut Session, mut frames: MessageStr
                 let Some(Received { number, mut value, bytes }) = pipe.on_frame(Instant::now(), frame).ok()? else {
                     continue;
                 };
-                if let FileRequest::Put { bytes: piece, .. } = &mut value {
-                    *piece = bytes;
+                if let FileRequest::Put { bytes: chunk, .. } = &mut value {
+                    *chunk = bytes;
                 }
                 let (keeper, answers) = (keeper.clone(), answers.clone());
                 // The task is never cancelled, because its lock must outlast its work on the disk.

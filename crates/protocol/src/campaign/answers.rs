@@ -43,7 +43,7 @@ impl Campaign {
             && !is_own
             && self.run_for(&from, view).is_some()
         {
-            out.tell(Note::LogReported { log: log.as_ref().clone() }); // A late report still shows that this node is behind.
+            out.notify(Note::LogReported { log: log.as_ref().clone() }); // A late report still shows that this node is behind.
         }
         let is_asked = |run: &&mut Run| run.ballot == ballot && stages.contains(&run.stage);
         if self.run_for(&from, view).filter(is_asked).is_none() {

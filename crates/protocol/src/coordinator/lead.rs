@@ -98,7 +98,7 @@ impl Coordinator {
             if flight.clients.is_none() && flight.entry_lock.is_none() && !locks.is_empty() {
                 let owner = LockOwner::Ticket(self.queue.new_ticket());
                 flight.entry_lock = Some(owner);
-                out.tell(Note::Acquire { owner, locks });
+                out.notify(Note::Acquire { owner, locks });
             }
         }
     }
@@ -129,7 +129,7 @@ impl Coordinator {
         self.phase = Phase::Serving;
         let took_ms = self.unlogged.serves(now.elapsed, view.number, self.timing.resend_ms);
         out.log(format!("serves as primary of view {} ({took_ms} ms after it was in force)", view.number));
-        out.tell(Note::Serving { view: view.number });
+        out.notify(Note::Serving { view: view.number });
         self.answer_settled(out);
         if let Some(error @ OperationError::TooFewReplicas { .. }) = self.refusal() {
             self.reject_queued(&Answer::Failed(error), out);
@@ -186,7 +186,7 @@ impl Coordinator {
         }
         out.log(format!("is primary of view {} no more: {reason}", self.view_number()));
         // Tell this before any lock is released. A waiter, above all a join, must not treat this node as primary.
-        out.tell(Note::NotServing { view: self.view_number(), can_lead: false });
+        out.notify(Note::NotServing { view: self.view_number(), can_lead: false });
         self.unlogged.interrupted(self.oldest_sent_at());
         self.stop_leading(out);
         self.phase = Phase::NotLeading;

@@ -126,7 +126,7 @@ impl Coordinator {
             OperatorRequest::Drain { on } => self.on_drain(now, request, on, out),
             OperatorRequest::PrepareShutdown { on } => {
                 out.log(if on { "prepared for a shutdown" } else { "not prepared for a shutdown any more" });
-                out.tell(Note::PrepareShutdown { on });
+                out.notify(Note::PrepareShutdown { on });
                 out.answer(request, Answer::Operator(OperatorAnswer::Prepared { on }))
             }
             // The actors send `Input::Upgrade` instead, which has the versions of the other processes.
@@ -150,7 +150,7 @@ impl Coordinator {
             false => self.removal_refusal(&view, &voter).map(OperatorAnswer::Refused),
         };
         if let Some(answer) = known {
-            return out.tell(Note::AnswerWhenConfirmed { request, answer: Answer::Operator(answer) });
+            return out.notify(Note::AnswerWhenConfirmed { request, answer: Answer::Operator(answer) });
         }
         self.leaving.waiting.push((request, voter));
         if self.phase == Phase::Serving {
@@ -203,7 +203,7 @@ impl Coordinator {
         }
         self.leaving.draining = on;
         out.log(if on { "drained: leaves the view, and stays out" } else { "not drained any more" });
-        out.tell(Note::Draining { on });
+        out.notify(Note::Draining { on });
         let answer = if on { OperatorAnswer::Draining } else { OperatorAnswer::DrainEnded };
         out.answer(request, Answer::Operator(answer));
         self.evict_leavers(now, out);

@@ -209,7 +209,7 @@ impl Queue {
         let number = self.new_ticket();
         let mut locks = Resource::locks_to_write(channels.0.clone());
         locks.extend(channels.1.clone().map(|second| (Resource::Channel(second), Mode::Exclusive)));
-        out.tell(Note::Acquire { owner: LockOwner::Ticket(number), locks });
+        out.notify(Note::Acquire { owner: LockOwner::Ticket(number), locks });
         self.open.insert(channels.clone(), number);
         self.tickets.insert(number, Ticket { channels, granted: false, until, arrivals: vec![arrival] });
     }
@@ -300,7 +300,7 @@ impl Queue {
         let mut failed = Vec::new();
         for (number, ticket) in late {
             self.open.remove(&ticket.channels);
-            out.tell(Note::Release { owner: LockOwner::Ticket(number) });
+            out.notify(Note::Release { owner: LockOwner::Ticket(number) });
             failed.extend(ticket.arrivals.into_iter().filter_map(|arrival| self.take(arrival)));
         }
         failed

@@ -312,7 +312,7 @@ impl Coordinator {
             return;
         }
         self.campaign_until = Some(now.elapsed.plus(self.timing.gather_timeout_ms));
-        out.tell(Note::ChangeView { view: self.view_number(), reasons });
+        out.notify(Note::ChangeView { view: self.view_number(), reasons });
     }
 
     pub(super) fn on_silent(&mut self, now: Now, view: ViewNumber, voter: Voter, ms: u64, out: &mut Effects) {

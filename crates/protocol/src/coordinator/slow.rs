@@ -35,7 +35,7 @@ impl Coordinator {
             flight.last_vote = Some((node, until.since(from)));
         }
         if Voter::Replica(node) != self.me.voter {
-            out.tell(Note::Waited { view: self.view_number(), wait });
+            out.notify(Note::Waited { view: self.view_number(), wait });
         }
     }
 

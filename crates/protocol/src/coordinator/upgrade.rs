@@ -72,7 +72,7 @@ impl Coordinator {
             _ => Some(OperatorAnswer::Refused(OperatorRefusal::Behind { needed: NEWEST, processes: behind })),
         };
         if let Some(answer) = known {
-            return out.tell(Note::AnswerWhenConfirmed { request, answer: Answer::Operator(answer) });
+            return out.notify(Note::AnswerWhenConfirmed { request, answer: Answer::Operator(answer) });
         }
         self.upgrade.wanted = Some(NEWEST);
         self.upgrade.waiting.push(request);

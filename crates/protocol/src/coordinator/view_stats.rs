@@ -180,7 +180,7 @@ impl Coordinator {
         let owner = LockOwner::Ticket(self.queue.new_ticket());
         flight.entry_lock = Some(owner);
         flight.schedule_resend(now, self.timing.resend_ms);
-        out.tell(Note::Acquire { owner, locks: flight.entry.locks() });
+        out.notify(Note::Acquire { owner, locks: flight.entry.locks() });
         self.flight = Some(flight);
     }
 

@@ -185,7 +185,7 @@ impl Meter {
     fn test_disk(&mut self, now: Now, out: &mut Effects) {
         if self.tested_at.is_none_or(|at| now.elapsed.since(at) >= self.timing.heartbeat_interval_ms * 3 / 4) {
             self.tested_at = Some(now.elapsed);
-            out.tell(Note::TestDisk);
+            out.notify(Note::TestDisk);
         }
     }
 

@@ -86,7 +86,7 @@ impl Meter {
             return;
         }
         let fault = LeaveCause::Lagging { part, ms };
-        out.tell(Note::SetAside { view: view.number, node, fault });
+        out.notify(Note::SetAside { view: view.number, node, fault });
         if let Some(measure) = self.nodes.get_mut(&node) {
             measure.mark_slow(now, part);
         }
@@ -139,7 +139,7 @@ impl Meter {
             clean.extend(learner.clean_since.filter(|since| now.elapsed.since(*since) >= period_ms).map(|_| *id));
         }
         if let Some(view) = self.view.as_ref().filter(|view| view.learners().next().is_some()) {
-            out.tell(Note::Clean { view: view.number, nodes: clean });
+            out.notify(Note::Clean { view: view.number, nodes: clean });
         }
     }
 }

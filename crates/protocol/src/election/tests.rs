@@ -302,9 +302,9 @@ fn r12_an_election_restarts_if_its_campaign_never_reports() {
     let is_told = |effect: &crate::machine::Effect| matches!(effect, crate::machine::Effect::Log(_));
     assert!(campaigns(&effects) && effects.as_slice().iter().any(is_told), "{effects:?}");
     let timing = setup(&node(4)).timing;
-    let patience_ms = timing.vote_timeout_ms * 2 + timing.gather_timeout_ms * 3 + timing.restart_timeout_ms;
-    assert!(!campaigns(&election.tick(at(patience_ms))));
-    assert!(campaigns(&election.tick(at(1 + patience_ms))));
+    let timeout_ms = timing.vote_timeout_ms * 2 + timing.gather_timeout_ms * 3 + timing.restart_timeout_ms;
+    assert!(!campaigns(&election.tick(at(timeout_ms))));
+    assert!(campaigns(&election.tick(at(1 + timeout_ms))));
 }
 
 #[test]

@@ -129,7 +129,7 @@ impl Replica {
         if self.completeness.missing.is_before(&committed) {
             self.completeness.missing = committed;
         }
-        out.tell(Note::Behind { view: view.number });
+        out.notify(Note::Behind { view: view.number });
     }
 
     /// The entries that this node commits again as primary. In each slot, the vote with the highest view and

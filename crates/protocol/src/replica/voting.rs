@@ -111,7 +111,7 @@ impl Replica {
         }
         self.last_lock += 1;
         let lock = self.last_lock;
-        out.tell(Note::Acquire { owner: LockOwner::Slot(lock), locks });
+        out.notify(Note::Acquire { owner: LockOwner::Slot(lock), locks });
         self.waiting =
             Some(LockWait { prepare, lock, since: now.elapsed, until: now.elapsed.plus(self.lock_timeout_ms) });
     }
@@ -161,11 +161,11 @@ impl Replica {
         let Some(LockWait { prepare, lock, .. }) = waited else { return };
         assert_eq!(prepare.view, self.view_number(), "a wait for locks ends with its view (section 6)");
         if let Some(refusal) = self.refusal(&prepare) {
-            out.tell(Note::Release { owner });
+            out.notify(Note::Release { owner });
             return vote(&prepare, Some(refusal), out);
         }
         if self.slots.judge(prepare.view, prepare.attempt, &prepare.entry) != Judgement::Put {
-            return out.tell(Note::Release { owner }); // The log has changed meanwhile.
+            return out.notify(Note::Release { owner }); // The log has changed meanwhile.
         }
         self.put(prepare, Some(lock), out)
     }
@@ -186,7 +186,7 @@ impl Replica {
     /// a lock timeout leaves the log unchanged.
     pub(super) fn on_lock_deadline(&mut self, now: Now, out: &mut Effects) {
         let Some(waiting) = self.waiting.take_if(|waiting| waiting.until <= now.elapsed) else { return };
-        out.tell(Note::Release { owner: LockOwner::Slot(waiting.lock) });
+        out.notify(Note::Release { owner: LockOwner::Slot(waiting.lock) });
         vote(&waiting.prepare, Some(Refusal::LockTimeout), out);
     }
 
@@ -213,7 +213,7 @@ impl Replica {
             if !locks.is_empty() {
                 self.last_lock += 1;
                 slot.lock = Some(self.last_lock);
-                out.tell(Note::Acquire { owner: LockOwner::Slot(self.last_lock), locks });
+                out.notify(Note::Acquire { owner: LockOwner::Slot(self.last_lock), locks });
             }
         }
     }
@@ -257,7 +257,7 @@ impl Replica {
         // Only the primary serves clients, and it has asked the store to apply these entries.
         out.release(committed.iter().filter_map(|slot| slot.lock).map(LockOwner::Slot));
         if leads {
-            out.tell(Note::Applying { index: last });
+            out.notify(Note::Applying { index: last });
         }
         self.log_position(out);
     }

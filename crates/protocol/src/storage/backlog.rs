@@ -140,7 +140,7 @@ impl<K: Kv> Storage<K> {
         Ok(())
     }
 
-    /// Every replica has said that it lacks one piece of this file.
+    /// Every replica has said that it lacks one chunk of this file.
     pub fn give_up_file(&mut self, id: FileId) {
         if self.backlog.lacking.remove(&id) {
             self.backlog.lost.insert(id);

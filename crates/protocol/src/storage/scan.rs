@@ -31,7 +31,7 @@ pub fn scan<R: ReadKv>(frozen: &R) -> Result<Scan, TableError> {
     Ok(Scan { index, hash, digest, pairs, bytes, log_first, log_end, content: Some(content.digest()) })
 }
 
-/// BLAKE3 is several times faster on long inputs, so pairs are hashed in pieces of about this size.
+/// BLAKE3 is several times faster on long inputs, so pairs are hashed in chunks of about this size.
 const HASHED_BYTES: usize = 128 << 10;
 
 /// A digest of the users' data. It leaves out all keys of `store/keys.rs`, because a restored cluster changes them.

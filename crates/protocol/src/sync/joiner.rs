@@ -393,7 +393,7 @@ impl Joiner {
         if matches!(start, SyncFrom::Log(index) if self.needs_snapshot || index > self.position.0) {
             return self.restart_join(now, 0, "the offered entries no longer fit this log", out);
         }
-        out.tell(Note::SyncBegan { from: start });
+        out.notify(Note::SyncBegan { from: start });
         self.owns_position = true;
         self.obstacle.clear();
         let phase = match start {
@@ -598,7 +598,7 @@ impl Joiner {
             return self.enter(now, Phase::Asking, out);
         }
         let (index, hash) = self.position;
-        out.tell(Note::Synced { index, hash, last_timestamp: self.last_timestamp });
+        out.notify(Note::Synced { index, hash, last_timestamp: self.last_timestamp });
         if let Some(session) = self.session() {
             let took = now.elapsed.since(session.began_at);
             let (bytes, entries) = (session.bytes, session.entries);

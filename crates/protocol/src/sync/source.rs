@@ -351,7 +351,7 @@ impl Source {
         let lock = std::mem::replace(&mut session.lock, Lock::Free { retry_at: now.elapsed });
         let is_locked = !matches!(lock, Lock::Free { .. });
         if is_locked && released != Some(owner) {
-            out.tell(Note::Release { owner });
+            out.notify(Note::Release { owner });
         }
         if view.lists(&session.peer) {
             let took = now.elapsed.since(session.progress.began_at);
@@ -378,7 +378,7 @@ impl Source {
         if let Some(session) = &mut self.session {
             session.heard_at = now.elapsed; // The joiner got no answers meanwhile, so its timeout starts now.
             if self.pace_ms > 0 {
-                out.tell(Note::Pace { delay_ms: self.pace_ms });
+                out.notify(Note::Pace { delay_ms: self.pace_ms });
             }
         }
     }
@@ -406,7 +406,7 @@ impl Source {
         let Some(session) = &mut self.session else { return };
         if !session.is_unlocked() {
             session.lock = Lock::Free { retry_at: now.elapsed.plus(self.setup.timing.lock_timeout_ms) };
-            out.tell(Note::Release { owner: session.owner() });
+            out.notify(Note::Release { owner: session.owner() });
         }
     }
 
@@ -430,7 +430,7 @@ impl Source {
         }
         let is_kept = self.adding.as_ref().is_some_and(|adding| adding.owner == session.owner());
         if !session.is_unlocked() && !is_kept {
-            out.tell(Note::Release { owner: session.owner() });
+            out.notify(Note::Release { owner: session.owner() });
         }
         Self::end_pace(&mut self.pace_ms, out);
     }
@@ -474,7 +474,7 @@ impl Source {
             adding.nudge_at = now.elapsed.plus(self.setup.timing.sync_timeout_ms);
             out.log(format!("writes wait for the end of the join of {}", adding.peer.voter));
             let reasons = vec![Reason::Unfinished { voter: self.setup.me.voter.clone() }];
-            out.tell(Note::ChangeView { view: adding.view, reasons });
+            out.notify(Note::ChangeView { view: adding.view, reasons });
         }
     }
 }

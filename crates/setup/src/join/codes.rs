@@ -1,8 +1,8 @@
 //! The cluster's record of join codes. It has only their hashes. Times are seconds since 1970.
 
 use super::code::Secret;
-use lockstep_chat::VaultName;
-use lockstep_gateway::service::vault::Vaulted;
+use lockstep_chat::MetadataName;
+use lockstep_gateway::service::metadata::ClusterMetadata;
 use lockstep_protocol::ids::ClusterId;
 use serde::{Deserialize, Serialize};
 
@@ -39,8 +39,8 @@ pub(super) struct JoinCodes {
     pub last_number: u32,
 }
 
-impl Vaulted for JoinCodes {
-    const NAME: VaultName = VaultName::JoinCodes;
+impl ClusterMetadata for JoinCodes {
+    const NAME: MetadataName = MetadataName::JoinCodes;
 }
 
 impl JoinCodes {

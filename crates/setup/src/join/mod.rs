@@ -71,7 +71,7 @@ pub async fn make_code(folder: &Folder, settings: &Settings, service: &ClientSer
         .view
         .ok_or_else(|| SetupError::new("no data node answers. Check them with `lockstep status`"))?;
     service.record(Act::JoinCode).await?;
-    service.change_vault(|codes: &mut JoinCodes| codes.add(&code.secret, now_s(), view.cluster)).await?;
+    service.change_metadata(|codes: &mut JoinCodes| codes.add(&code.secret, now_s(), view.cluster)).await?;
     Ok(code.text())
 }
 
@@ -83,11 +83,11 @@ pub async fn end_codes(service: &ClientService) -> Result<usize, SetupError> {
 }
 
 pub(crate) async fn forget_codes(service: &ClientService) -> Result<usize, SetupError> {
-    Ok(service.change_vault(|codes: &mut JoinCodes| codes.end_all(now_s())).await?)
+    Ok(service.change_metadata(|codes: &mut JoinCodes| codes.end_all(now_s())).await?)
 }
 
 /// The number of the last machine that has joined this cluster, or 0. The first machine has the number 1.
 pub async fn last_number(service: &ClientService, cluster: ClusterId) -> Result<u32, SetupError> {
-    let codes: JoinCodes = service.read_vault().await?;
+    let codes: JoinCodes = service.read_metadata().await?;
     Ok(if codes.is_of(cluster) { codes.last_number } else { 0 })
 }

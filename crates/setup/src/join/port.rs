@@ -9,8 +9,8 @@ use actix_web::{HttpResponse, web};
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_actors::wall_clock::now_s;
 use lockstep_chat::{Act, Label};
+use lockstep_gateway::maintenance::rotation::Rotation;
 use lockstep_gateway::service::ClientService;
-use lockstep_gateway::upkeep::rotation::Rotation;
 use lockstep_net::Connections;
 use lockstep_net::acceptor::tls::{Plain, Tls};
 use lockstep_net::acceptor::{self, Port, PortLimits};
@@ -95,7 +95,7 @@ impl Source {
     async fn admit(&self, Request { secret, release, address }: &Request) -> Result<Grant, SetupError> {
         let unavailable =
             || SetupError::new("the cluster does not serve at the moment. Check it with `lockstep status`");
-        let mut codes = self.service.read_vault::<JoinCodes>().await.map_err(|_| unavailable())?;
+        let mut codes = self.service.read_metadata::<JoinCodes>().await.map_err(|_| unavailable())?;
         codes.redeem(secret, address, now_s(), 0)?;
         if release != RELEASE {
             return Err(SetupError(format!(
@@ -116,8 +116,10 @@ impl Source {
         let id_max = members.iter().filter_map(|member| member.peer.voter.node()).max().map_or(1, |id| id.0);
         let mut portable = Portable::of(&self.folder.settings())?;
         portable.settings.set("cluster.seeds", Vec::from_iter(members.data_addresses().map(|seed| seed.to_string())));
-        let number =
-            self.service.change_vault(|codes: &mut JoinCodes| codes.redeem(secret, address, now_s(), id_max)).await??;
+        let number = self
+            .service
+            .change_metadata(|codes: &mut JoinCodes| codes.redeem(secret, address, now_s(), id_max))
+            .await??;
         log::info!("machine {number} at {address:?} has used a join code");
         let address = Label::new(address).or_else(|_| Label::new("an invalid address"));
         let recorded = self.service.record(Act::JoinCodeUse { address: address.map_err(|_| unavailable())? });
@@ -130,7 +132,9 @@ impl Source {
     async fn hold_rotation(&self, number: u32) -> Result<(), SetupError> {
         if self.service.read_rotation().await?.is_some() {
             let processes = [format!("node-{number}"), format!("gateway-{number}")];
-            self.service.change_vault(|rotation: &mut Rotation| rotation.check_in(&processes, None, now_s())).await?;
+            self.service
+                .change_metadata(|rotation: &mut Rotation| rotation.check_in(&processes, None, now_s()))
+                .await?;
         }
         Ok(())
     }

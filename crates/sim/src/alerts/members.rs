@@ -27,7 +27,7 @@ impl Seen {
 }
 
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct News {
+pub(super) struct NewFirings {
     pub(super) has_member: bool,
     pub(super) has_unseen: bool,
     pub(super) has_risen: bool,
@@ -91,8 +91,8 @@ impl Roll {
     }
 
     /// Each member has the end from which it returns. `is_low` says whether the source ignores a severity.
-    pub(super) fn fire(&mut self, roster: &Roster, is_low: impl Fn(Option<Severity>) -> bool) -> News {
-        let mut news = News::default();
+    pub(super) fn fire(&mut self, roster: &Roster, is_low: impl Fn(Option<Severity>) -> bool) -> NewFirings {
+        let mut news = NewFirings::default();
         let mut before = None;
         for GroupMember { fingerprint, starts_at, ends_at, severity, .. } in roster.firing.iter().cloned() {
             let known = self.seen.get(&fingerprint);

@@ -1,6 +1,6 @@
 //! The model of acknowledgements and snoozes, of their ends, and of handovers.
 
-use super::members::News;
+use super::members::NewFirings;
 use super::{Alerts, Corner, after};
 use lockstep_chat::{AlertActor, AlertId, Duty, SilenceKind, StepTarget, TeamId, Timestamp};
 use std::collections::BTreeSet;
@@ -42,7 +42,7 @@ impl Alerts {
         incident.silence = silence;
     }
 
-    pub(super) fn hear(&mut self, id: AlertId, mut news: News, duty: &Duty) -> Option<()> {
+    pub(super) fn hear(&mut self, id: AlertId, mut news: NewFirings, duty: &Duty) -> Option<()> {
         let incident = self.incidents.get_mut(&id)?;
         news.has_risen |= incident.is_low && !incident.severity.unwrap_or_default().is_low();
         if !news.has_member && !news.has_risen {

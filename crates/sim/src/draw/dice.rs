@@ -45,7 +45,7 @@ impl<'a> Dice<'a> {
         super::draw_of(kind)(self).unwrap_or_else(|first| *first)
     }
 
-    /// Most operations need a closed cluster, accounts and channels. A few draws come before these.
+    /// Most operations need a cluster with accounts, accounts and channels. A few draws come before these.
     pub(super) fn set_up(&self) -> Drawn<()> {
         let has = |is_step: &dyn Fn(&Action) -> bool| self.reference.effects.iter().any(|one| is_step(&one.action));
         let mut missing: Vec<Action> = Vec::new();

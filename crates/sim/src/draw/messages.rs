@@ -3,11 +3,11 @@
 use super::dice::{Dice, Drawn, FILE_BYTES, valid};
 use crate::access::private_channels;
 use lockstep_chat::{
-    Action, CallPlace, CallService, ChannelAttribute, ChannelChange, Destination, EditMessage, EmojiChange, ExtrasEdit,
-    FetchedPreview, FileId, FileInfo, FileName, KnownEdit, Mentions, MimeType, Once, OpenConversation, Opening,
-    OperationKind as Kind, Picture, Post, PostPart, Preview, Purpose, ReadTimers, ReminderPlan, Repeat, RepeatUnit,
-    RichPost, ScheduledChange, ScheduledId, Steering, Task, TeamChange, TextHash, TextPiece, Ticket, Timer, Timestamp,
-    Topic,
+    Action, CallLocation, CallService, ChannelAttribute, ChannelChange, Destination, EditMessage, EmojiChange,
+    ExtrasEdit, FetchedPreview, FileId, FileInfo, FileName, KnownEdit, Mentions, MimeType, Once, OpenConversation,
+    Opening, OperationKind as Kind, Picture, Post, PostPart, Preview, Purpose, ReadTimers, ReminderPlan, Repeat,
+    RepeatUnit, RichPost, ScheduledChange, ScheduledId, Steering, Task, TeamChange, TextHash, TextPiece, Ticket, Timer,
+    Timestamp, Topic,
 };
 
 impl Dice<'_> {
@@ -107,10 +107,10 @@ impl Dice<'_> {
         TextPiece { number, text: self.word(), status: self.bool().then(|| self.title()), extras: self.extras_edit() }
     }
 
-    pub(super) fn call(&self) -> Drawn<CallPlace> {
+    pub(super) fn call(&self) -> Drawn<CallLocation> {
         self.after_setting(TeamChange::Calls(CallService::BuiltIn))?;
         let id = self.posted_with(PostPart::Call(self.label()))?;
-        Ok(CallPlace { channel: self.busy_channel(), id, number: self.u32(self.pick(&[1, 1, 2])) })
+        Ok(CallLocation { channel: self.busy_channel(), id, number: self.u32(self.pick(&[1, 1, 2])) })
     }
 
     pub(super) fn steering(&self) -> Steering {
@@ -181,7 +181,7 @@ impl Dice<'_> {
         ReminderPlan { channel: self.bool().then(|| self.busy_channel()), repeat: self.mostly().then_some(repeat) }
     }
 
-    /// The post of a scheduled message. That of a repeating reminder mostly names a next turn.
+    /// The post of a scheduled message. That of a repeating reminder mostly names a next occurrence.
     fn scheduled_post(&self) -> Drawn<RichPost> {
         let ticket = self.ticket()?;
         let repeats = self.reference.effects.iter().any(|effect| {

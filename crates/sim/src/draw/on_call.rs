@@ -3,10 +3,10 @@
 use super::dice::{Dice, Drawn, valid};
 use crate::plan::SECOND;
 use lockstep_chat::{
-    Action, AlertId, AlertSource, ChangeOnCallTeam, DeviceAddress, DeviceNews, EscalationPolicy, Label, NewOnCallTeam,
-    OnCallChange, OnCallNote, OnCallSetting, OnCallTeam, OperationKind as Kind, Packed, PagerBy, PagerChange,
-    PolicyStep, ReadGroups, ReadOnCallTeams, ReadPagers, RingDeviceId, Rotation, ShiftOverride, SourceFormat, SourceId,
-    StepTarget, TeamId, TeamView, Timestamp, UserName,
+    Action, AlertId, AlertSource, ChangeOnCallTeam, DeviceAddress, DeviceUpdate, EscalationPolicy, Label,
+    NewOnCallTeam, OnCallChange, OnCallNote, OnCallSetting, OnCallTeam, OperationKind as Kind, Packed, PagerBy,
+    PagerChange, PolicyStep, ReadGroups, ReadOnCallTeams, ReadPagers, RingDeviceId, Rotation, ShiftOverride,
+    SourceFormat, SourceId, StepTarget, TeamId, TeamView, Timestamp, UserName,
 };
 
 pub(super) const RESPONDERS: [&str; 3] = ["u0", "u1", "u2"];
@@ -185,12 +185,12 @@ impl Dice<'_> {
 
         let user = self.responder();
         let news = one_of!(self;
-            DeviceNews::Heard,
-            DeviceNews::Rang { receipt: self.bool().then(|| (AlertId(self.time()), self.word())) },
-            DeviceNews::RangAndShown { alert: AlertId(self.time()), receipt: self.word(), seen: self.time() },
-            DeviceNews::Failed(self.word()),
-            DeviceNews::Gone,
-            DeviceNews::ReceiptEnded(self.word()),
+            DeviceUpdate::Heard,
+            DeviceUpdate::Rang { receipt: self.bool().then(|| (AlertId(self.time()), self.word())) },
+            DeviceUpdate::RangAndShown { alert: AlertId(self.time()), receipt: self.word(), seen: self.time() },
+            DeviceUpdate::Failed(self.word()),
+            DeviceUpdate::Gone,
+            DeviceUpdate::ReceiptEnded(self.word()),
         );
         Ok(OnCallNote::Device { device: self.ring_device(&user).unwrap_or_default(), user, at: self.clock(), news })
     }

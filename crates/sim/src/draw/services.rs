@@ -3,9 +3,9 @@
 use super::dice::{Dice, Drawn, valid};
 use lockstep_chat::{
     Act, Action, AppChange, AppProgress, AppSecrets, AppSettings, AssistantPolicy, CallService, ChangeApp, ChangeTeam,
-    ChannelName, Concealed, Details, ImportedDetail, ImportedMessage, ImportedPart, ImportedPerson, JobName,
-    ListedFile, OperationKind as Kind, Origin, Progress, PushDeviceId, PushUrl, Receiver, Saved, Subscribed, TakeLease,
-    TeamChange, Timestamp, TokenId, Trouble, VaultName, Waiting, WriteVault,
+    ChannelName, Concealed, Details, ImportedDetail, ImportedMessage, ImportedPart, ImportedPerson, JobName, LastError,
+    ListedFile, MetadataName, OperationKind as Kind, Origin, Progress, PushDeviceId, PushUrl, Receiver, Saved,
+    Subscribed, TakeLease, TeamChange, Timestamp, TokenId, Waiting, WriteMetadata,
 };
 
 impl Dice<'_> {
@@ -37,9 +37,9 @@ impl Dice<'_> {
 
     /// When the bucket was chosen.
     pub(super) fn bucket(&self) -> Drawn<Timestamp> {
-        let name = VaultName::Bucket;
-        let chosen = self.recent(&|action| matches!(action, Action::WriteVault(written) if written.name == name));
-        let first = || Action::from(WriteVault { name, replaces: None, content: self.content() });
+        let name = MetadataName::Bucket;
+        let chosen = self.recent(&|action| matches!(action, Action::WriteMetadata(written) if written.name == name));
+        let first = || Action::from(WriteMetadata { name, replaces: None, content: self.content() });
         Ok(self.or_odd_time(chosen.ok_or_else(first)?.at))
     }
 
@@ -49,8 +49,8 @@ impl Dice<'_> {
         Ok(self.or_odd_time(taken.ok_or_else(first)?.at))
     }
 
-    fn trouble(&self) -> Option<Trouble> {
-        self.bool().then(|| Trouble { at: self.time(), host: self.word(), cause: self.word() })
+    fn trouble(&self) -> Option<LastError> {
+        self.bool().then(|| LastError { at: self.time(), host: self.word(), cause: self.word() })
     }
 
     pub(super) fn saved(&self) -> Saved {

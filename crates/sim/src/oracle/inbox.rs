@@ -130,7 +130,7 @@ impl Oracle {
         (author, channel): (&UserName, &ChannelName),
         at: Index,
     ) -> bool {
-        let is_there = !self.access.is_closed(at) || self.access.has_account(user, at);
+        let is_there = !self.access.has_accounts(at) || self.access.has_account(user, at);
         user != author && is_there && self.access.sees(channel, user, at)
     }
 

@@ -36,7 +36,7 @@ impl Later {
         self.all.get_mut(&id).filter(|one| one.user == *user && one.ended_in.is_none())
     }
 
-    fn tell(&mut self, user: &UserName) {
+    fn notify(&mut self, user: &UserName) {
         self.change = Some(Change::ListChanged { user: user.clone(), list: PersonalList::Later });
     }
 
@@ -46,7 +46,7 @@ impl Later {
 
     pub(super) fn sent(&mut self, index: Index, Ticket { user, id, .. }: &Ticket) {
         self.waiting(user, *id).into_iter().for_each(|one| one.ended_in = Some(index));
-        self.tell(user);
+        self.notify(user);
     }
 
     /// Returns false if the operation is aborted.
@@ -61,7 +61,7 @@ impl Later {
             ScheduledChange::Edit { .. } => one.revisions.push(at),
             ScheduledChange::Delete => one.ended_in = Some(index),
         }
-        self.tell(user);
+        self.notify(user);
         true
     }
 
@@ -112,7 +112,7 @@ impl Oracle {
         let may = self.may_write(channel, user, index);
         if may {
             let (user, channel) = (user.clone(), channel.clone());
-            self.later.tell(&user);
+            self.later.notify(&user);
             self.later.all.insert(
                 ScheduledId(at),
                 Waiting { user, channel, scheduled_in: index, revisions: vec![at], ended_in: None },

@@ -48,11 +48,11 @@ impl Oracle {
             Proof::Gateway => self.access.has_account(&caller.user, at),
             Proof::Claimed | Proof::Token(_) | Proof::Signed(_) => false,
         });
-        if self.access.is_closed(at) && !is_known {
+        if self.access.has_accounts(at) && !is_known {
             return Err(Refusal::Unauthenticated.into());
         }
         if let (Query::File(ReadFile { id }) | Query::FilePart(ReadFilePart { id, .. }), Some(caller)) = (query, caller)
-            && self.access.is_closed(at)
+            && self.access.has_accounts(at)
             && self.uploads.is_foreign_draft(*id, &caller.user, at)
         {
             return Err(Refusal::FileNotFound(*id).into());

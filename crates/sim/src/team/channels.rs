@@ -65,7 +65,7 @@ impl Team {
     }
 
     pub(super) fn manages(&self, user: &UserName, name: &ChannelName) -> bool {
-        !self.is_closed || self.is_admin(user) || self.channels.get(name).is_some_and(|known| known.creator == *user)
+        !self.has_accounts || self.is_admin(user) || self.channels.get(name).is_some_and(|known| known.creator == *user)
     }
 
     pub(super) fn set_member(&mut self, name: &ChannelName, user: &UserName, is_in: bool) {
@@ -102,7 +102,7 @@ impl Team {
 
     /// A guest opens only direct conversations, with people whom the guest knows.
     pub(super) fn open(&mut self, by: &UserName, name: &ChannelName, members: &[UserName]) -> Option<()> {
-        need(self.is_closed && members.contains(by) && members.iter().all(|member| self.is_active(member)))?;
+        need(self.has_accounts && members.contains(by) && members.iter().all(|member| self.is_active(member)))?;
         if let Some(known) = self.known_people(by) {
             need(name.is_direct() && members.iter().all(|member| known.contains(member)))?;
         }

@@ -53,7 +53,7 @@ impl Team {
         agree(
             format_args!("whether {user} has access"),
             is_let_in,
-            self.has_access(user, store.state.last_timestamp) || !self.is_closed,
+            self.has_access(user, store.state.last_timestamp) || !self.has_accounts,
         )?;
 
         // The operator's proof also shows what a disabled account would get back.

@@ -36,7 +36,7 @@ impl Team {
 
     pub(super) fn add_group(&mut self, new: &NewGroup) -> Option<()> {
         let source = new.origin.source;
-        need(self.is_closed)?;
+        need(self.has_accounts)?;
         need(if source == Source::Admin { self.is_free(&new.handle) } else { self.group_from(new).is_none() })?;
 
         let key = self.numbered(&new.handle)?;

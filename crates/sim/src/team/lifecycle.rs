@@ -14,7 +14,7 @@ impl Team {
     }
 
     pub(super) fn make_private(&mut self, by: &UserName, name: &ChannelName) -> Option<()> {
-        need(self.is_closed && !self.is_guest(by) && self.sees(by, name) && self.manages(by, name))?;
+        need(self.has_accounts && !self.is_guest(by) && self.sees(by, name) && self.manages(by, name))?;
         if self.is_private(name) {
             return Some(());
         }
@@ -28,7 +28,7 @@ impl Team {
     }
 
     pub(super) fn delete(&mut self, by: &UserName, name: &ChannelName) -> Option<()> {
-        need(self.is_closed && self.exists(name) && self.is_in_charge(by, name))?;
+        need(self.has_accounts && self.exists(name) && self.is_in_charge(by, name))?;
         need(!name.is_direct() && !self.is_default(name))?;
         self.channels.get_mut(name)?.state = State::Deleted;
         Some(())
@@ -52,7 +52,7 @@ impl Team {
             let has_other_readers =
                 self.is_private(&source) || self.is_private(target) || self.people.keys().any(is_new_guest);
             need(!self.is_guest(by) && self.manages(by, &source))?;
-            need(!has_other_readers || (thread.is_confirmed && (self.is_admin(by) || !self.is_closed)))?;
+            need(!has_other_readers || (thread.is_confirmed && (self.is_admin(by) || !self.has_accounts)))?;
         }
 
         let new_id = Timestamp(at.0 - MOVED_REPLIES_MAX as u64);

@@ -112,7 +112,7 @@ impl Team {
 
     /// A new guest has only the named channels. An old one also keeps those that the admin cannot see.
     pub(super) fn invite(&mut self, by: &UserName, user: &UserName, access: &GuestAccess) -> Option<()> {
-        need(self.is_closed && !self.is_last_admin(user))?;
+        need(self.has_accounts && !self.is_last_admin(user))?;
         if let Some(named) = &access.channels {
             need(named.iter().all(|channel| self.sees(by, channel)))?;
             for channel in self.joined(user) {
@@ -203,7 +203,7 @@ impl Team {
             };
             need(done.is_some() || place > 0)?;
         }
-        need(self.is_closed)
+        need(self.has_accounts)
     }
 
     fn list(&mut self, listed: &lockstep_chat::Person, wish: &UserName, is_guest: bool) -> Option<()> {

@@ -75,7 +75,7 @@ impl Team {
 
     pub(super) fn schedule(&mut self, by: &UserName, at: Timestamp, new: &ScheduleMessage) -> Option<()> {
         let channel = new.destination.channel();
-        need(channel.map_or(self.is_closed, |channel| self.sees(by, channel)))?;
+        need(channel.map_or(self.has_accounts, |channel| self.sees(by, channel)))?;
         need(self.people.get(by).is_none_or(|person| !person.is_disabled))?;
 
         let gets_notice = matches!(*new.destination, Destination::Conversation(..) | Destination::Planned(_));
@@ -103,7 +103,7 @@ impl Team {
         Some(())
     }
 
-    /// A repeating reminder waits for its next turn.
+    /// A repeating reminder waits for its next occurrence.
     pub(super) fn send_scheduled(&mut self, at: Timestamp, ticket: &Ticket, next: Option<Timestamp>) -> Option<()> {
         let old = self.redeem(ticket)?;
         need(old.repeats == next.is_some() && !(old.has_channel && self.is_suspended(&old.user)))?;
@@ -122,7 +122,7 @@ impl Team {
     /// The message stays without a timer. A notice to its author gets one.
     pub(super) fn return_scheduled(&mut self, at: Timestamp, ticket: &Ticket) -> Option<()> {
         let old = Scheduled { revision: at, ..self.redeem(ticket)? };
-        if old.gets_notice && self.is_closed {
+        if old.gets_notice && self.has_accounts {
             let due_at = old.due_at.min(at);
             self.scheduled.insert(
                 ScheduledId(at),

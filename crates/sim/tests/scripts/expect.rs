@@ -12,13 +12,13 @@
 //!
 //! Not here: the commands (`play.rs`).
 
-use super::play::{Play, Told, split};
+use super::play::{Play, Verdict, split};
 use super::words;
 use lockstep_chat::{ChannelName, Found, Page, Query, ReadHistory};
 use lockstep_protocol::ids::RequestId;
 use lockstep_protocol::storage::{StorageEvent, StorageRequest};
 
-fn demand(holds: bool, what: impl FnOnce() -> String) -> Told {
+fn demand(holds: bool, what: impl FnOnce() -> String) -> Verdict {
     if holds { Ok(()) } else { Err(what()) }
 }
 
@@ -36,7 +36,7 @@ fn holds(line: &str, text: &str) -> bool {
 
 impl Play {
     /// One expectation, without the word `expect`.
-    pub fn expect(&mut self, text: &str) -> Told {
+    pub fn expect(&mut self, text: &str) -> Verdict {
         let words: Vec<&str> = text.split_whitespace().collect();
         match words.as_slice() {
             ["primary", name] => self.serves(name),
@@ -63,7 +63,7 @@ impl Play {
         }
     }
 
-    fn compares(&self, text: &str) -> Told {
+    fn compares(&self, text: &str) -> Verdict {
         if let Some((first, second)) = text.split_once(" before ") {
             let (one, two) = (self.first(first), self.first(second));
             return demand(one.is_some() && two.is_some() && one < two, || {
@@ -81,27 +81,27 @@ impl Play {
         lines.filter(|(_, line)| !line.starts_with('>')).find(|(_, line)| holds(line, text)).map(|(at, _)| at)
     }
 
-    fn counts(&self, number: &str, text: &str) -> Told {
+    fn counts(&self, number: &str, text: &str) -> Verdict {
         let lines = self.lines.iter().skip(self.mark).filter(|line| !line.starts_with('>'));
         let count = lines.filter(|line| holds(line, text)).count();
         demand(number.parse() == Ok(count), || format!("seen {count} times: {text}"))
     }
 
     /// Whether this node serves, and no other does.
-    pub fn serves(&self, name: &str) -> Told {
+    pub fn serves(&self, name: &str) -> Verdict {
         let serving = self.stage.nodes().iter().zip(&self.names).filter(|(node, _)| node.serving().is_some());
         let serving: Vec<&str> = serving.map(|(_, name)| name.as_str()).collect();
         let wanted: Vec<&str> = if name == "none" { Vec::new() } else { vec![name] };
         demand(serving == wanted, || format!("these serve: {serving:?}"))
     }
 
-    fn knows(&self, name: &str, wanted: &str) -> Told {
+    fn knows(&self, name: &str, wanted: &str) -> Verdict {
         let node = &self.stage.nodes()[self.place(name)?];
         let known = node.mirror.vote.as_ref().map_or("none".to_owned(), |vote| words::view(&vote.view));
         demand(known.trim_start_matches("view ") == wanted, || format!("{name} knows {known}"))
     }
 
-    fn shows(&mut self, name: &str, wanted: &str) -> Told {
+    fn shows(&mut self, name: &str, wanted: &str) -> Verdict {
         let place = self.place(name)?;
         let channel = ChannelName::new("general").map_err(|error| error.to_string())?;
         let page = Page { limit: 100, before: None, after: None, ascending: true };
@@ -120,7 +120,7 @@ impl Play {
         demand(texts == wanted, || format!("the store of {name} shows {texts:?}"))
     }
 
-    fn are_same(&self, names: &[&str]) -> Told {
+    fn are_same(&self, names: &[&str]) -> Verdict {
         let state = |name: &&str| {
             let place = self.place(name)?;
             let node = &self.stage.nodes()[place];
@@ -132,7 +132,7 @@ impl Play {
         demand(names.len() > 1 && states.windows(2).all(|two| two[0] == two[1]), || format!("they differ: {states:?}"))
     }
 
-    fn is_alive(&self, name: &str, wanted: bool) -> Told {
+    fn is_alive(&self, name: &str, wanted: bool) -> Verdict {
         let is_alive = self.stage.nodes()[self.place(name)?].process.is_some();
         demand(is_alive == wanted, || format!("{name} is {}", if is_alive { "alive" } else { "dead" }))
     }

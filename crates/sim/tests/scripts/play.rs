@@ -45,7 +45,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 /// The error says why the script fails.
-pub type Told = Result<(), String>;
+pub type Verdict = Result<(), String>;
 
 /// A filter for peer messages.
 #[derive(Clone, Debug, PartialEq)]
@@ -153,7 +153,7 @@ impl Play {
     }
 
     /// Carries out one line of a script.
-    pub fn command(&mut self, line: &str) -> Told {
+    pub fn command(&mut self, line: &str) -> Verdict {
         let words = split(line);
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
         if words.first() != Some(&"expect") {
@@ -178,7 +178,7 @@ impl Play {
         }
     }
 
-    fn fault(&mut self, words: &[&str]) -> Told {
+    fn fault(&mut self, words: &[&str]) -> Verdict {
         match words {
             ["start", names @ ..] => names.iter().try_for_each(|name| self.start(name)),
             ["crash", name] => self.crash(name),
@@ -213,19 +213,19 @@ impl Play {
         }
     }
 
-    fn snapshot(&mut self, name: &str) -> Told {
+    fn snapshot(&mut self, name: &str) -> Verdict {
         let node = self.place(name)?;
         self.snapshots.insert(node, self.stage.nodes()[node].snapshot());
         Ok(())
     }
 
-    fn roll_back(&mut self, name: &str) -> Told {
+    fn roll_back(&mut self, name: &str) -> Verdict {
         let node = self.place(name)?;
         let snapshot = self.snapshots.get(&node).ok_or(format!("{name} has no snapshot"))?;
         self.stage.roll_back(node, snapshot).map_err(broken)
     }
 
-    fn disk(&mut self, verb: &str, name: &str) -> Told {
+    fn disk(&mut self, verb: &str, name: &str) -> Verdict {
         let node = self.place(name)?;
         if verb == "break" {
             self.stage.break_disk(node);
@@ -234,7 +234,7 @@ impl Play {
         self.acts(|stage| stage.hold_disk(node, verb == "hold"))
     }
 
-    fn post(&mut self, words: &[&str]) -> Told {
+    fn post(&mut self, words: &[&str]) -> Verdict {
         match words {
             ["lose", which @ ..] => self.rule(Verb::Lose, which),
             ["hold", which @ ..] => self.rule(Verb::Hold, which),
@@ -269,7 +269,7 @@ impl Play {
         }
     }
 
-    fn ask(&mut self, words: &[&str]) -> Told {
+    fn ask(&mut self, words: &[&str]) -> Verdict {
         match words {
             ["write", key, text, "at", name, rest @ ..] => {
                 let text = Text::new(text).map_err(|error| error.to_string())?;
@@ -309,7 +309,7 @@ impl Play {
         }
     }
 
-    fn upgrade(&mut self, name: &str, old: &[&str]) -> Told {
+    fn upgrade(&mut self, name: &str, old: &[&str]) -> Verdict {
         let (node, old) = (self.place(name)?, old.iter().map(|name| self.place(name)).collect::<Result<Vec<_>, _>>()?);
         let heard = self.stage.nodes().iter().enumerate().filter(|(_, node)| node.process.is_some());
         let speaks = |place| if old.contains(&place) { version::FIRST } else { version::NEWEST };
@@ -317,13 +317,13 @@ impl Play {
         self.asks("upgrade", |stage| stage.upgrade(node, versions))
     }
 
-    fn write(&mut self, key: &str, action: Action, name: &str) -> Told {
+    fn write(&mut self, key: &str, action: Action, name: &str) -> Verdict {
         let node = self.place(name)?;
         let owner = ScopedKey::new("ada", key).map_err(|error| error.to_string())?;
         self.asks(key, |stage| stage.write(node, Operation::new(owner, action)))
     }
 
-    fn asks(&mut self, label: &str, ask: impl FnOnce(&mut Stage) -> Result<RequestId, Violation>) -> Told {
+    fn asks(&mut self, label: &str, ask: impl FnOnce(&mut Stage) -> Result<RequestId, Violation>) -> Verdict {
         let id = self.stage.next_request();
         self.labels.insert(id, label.to_owned());
         self.acts(|stage| ask(stage).map(drop))
@@ -334,7 +334,7 @@ impl Play {
         self.names.iter().position(|known| known == name).ok_or(format!("there is no node {name}"))
     }
 
-    fn set(&mut self, name: &str, number: &str) -> Told {
+    fn set(&mut self, name: &str, number: &str) -> Verdict {
         let number: u32 = number.parse().map_err(|_| format!("{number} is no number"))?;
         match name {
             "replicas_min" => self.limits.replicas_min = number,
@@ -351,7 +351,7 @@ impl Play {
     }
 
     /// Creates the stage, with the members first and then the newcomers.
-    fn set_up(&mut self, members: &[&str], seeds: usize) -> Told {
+    fn set_up(&mut self, members: &[&str], seeds: usize) -> Verdict {
         self.names = members.iter().map(|name| (*name).to_owned()).chain(self.newcomers.drain(..)).collect();
         let peers = self.names.iter().enumerate().map(|(place, name)| peer(name, place));
         let peers = peers.collect::<Result<Vec<_>, _>>()?;
@@ -359,7 +359,7 @@ impl Play {
         Ok(())
     }
 
-    fn cluster(&mut self, members: &[&str]) -> Told {
+    fn cluster(&mut self, members: &[&str]) -> Verdict {
         let data = members.iter().filter(|name| !name.starts_with('w')).count();
         self.set_up(members, data)?;
         let primary = self.stage.create_cluster(members.len()).ok_or("no data node")?;
@@ -370,19 +370,19 @@ impl Play {
         Ok(())
     }
 
-    fn start(&mut self, name: &str) -> Told {
+    fn start(&mut self, name: &str) -> Verdict {
         let node = self.place(name)?;
         self.silent.remove(&node);
         self.acts(|stage| stage.start(node))
     }
 
-    fn crash(&mut self, name: &str) -> Told {
+    fn crash(&mut self, name: &str) -> Verdict {
         let node = self.place(name)?;
         self.stage.kill(node);
         self.acts(|stage| stage.end_watches(node))
     }
 
-    fn power_off(&mut self, name: &str) -> Told {
+    fn power_off(&mut self, name: &str) -> Verdict {
         let node = self.place(name)?;
         self.stage.kill(node);
         self.silent.insert(node);
@@ -390,16 +390,16 @@ impl Play {
     }
 
     /// Runs an action, and adds its results to the transcript.
-    fn acts(&mut self, act: impl FnOnce(&mut Stage) -> Result<(), Violation>) -> Told {
+    fn acts(&mut self, act: impl FnOnce(&mut Stage) -> Result<(), Violation>) -> Verdict {
         let done = act(&mut self.stage);
         for (node, happening) in self.stage.take_observations() {
-            self.tell(node, happening);
+            self.notify(node, happening);
         }
         self.stage.take_packets();
         done.map_err(broken)
     }
 
-    fn tell(&mut self, node: usize, happening: Observation) {
+    fn notify(&mut self, node: usize, happening: Observation) {
         let name = self.names[node].clone();
         let line = match happening {
             Observation::Sent(packet) => return self.sort(packet),
@@ -454,7 +454,7 @@ impl Play {
         }
     }
 
-    fn deliver(&mut self, packet: Packet) -> Told {
+    fn deliver(&mut self, packet: Packet) -> Verdict {
         let (from, life, to) = (packet.from, packet.life, packet.to);
         let nodes = self.stage.nodes();
         let sender_lives = nodes[from].process.is_some() && nodes[from].life == life;
@@ -466,7 +466,7 @@ impl Play {
     }
 
     /// Delivers messages until none is in flight.
-    fn settle(&mut self) -> Told {
+    fn settle(&mut self) -> Verdict {
         for _ in 0..STEPS_MAX {
             let Some(packet) = self.mail.pop_front() else { return Ok(()) };
             self.deliver(packet)?;
@@ -474,7 +474,7 @@ impl Play {
         Err("the nodes send peer messages in an endless loop".to_owned())
     }
 
-    fn run(&mut self, ms: u64) -> Told {
+    fn run(&mut self, ms: u64) -> Verdict {
         let end = self.stage.now() + ms * 1_000;
         for _ in 0..STEPS_MAX {
             self.settle()?;
@@ -492,13 +492,13 @@ impl Play {
         Err("the timers fire in an endless loop".to_owned())
     }
 
-    fn rule(&mut self, verb: Verb, words: &[&str]) -> Told {
+    fn rule(&mut self, verb: Verb, words: &[&str]) -> Verdict {
         let which = self.which(words)?;
         self.rules.push((verb, which));
         Ok(())
     }
 
-    fn release(&mut self, words: &[&str]) -> Told {
+    fn release(&mut self, words: &[&str]) -> Verdict {
         let which = self.which(words)?;
         let before = self.rules.len();
         self.rules.retain(|(_, rule)| *rule != which);
@@ -519,7 +519,7 @@ impl Play {
         if taken.is_empty() { Err(format!("no letter is held that is {}", which.text)) } else { Ok(taken) }
     }
 
-    fn garble(&mut self, words: &[&str]) -> Told {
+    fn garble(&mut self, words: &[&str]) -> Verdict {
         self.alter(words, |message| match message {
             PeerMessage::Prepare { entry, .. } => {
                 let mut hash = entry.hash;
@@ -535,7 +535,7 @@ impl Play {
         })
     }
 
-    fn unchain(&mut self, words: &[&str]) -> Told {
+    fn unchain(&mut self, words: &[&str]) -> Verdict {
         self.alter(words, |message| match message {
             PeerMessage::Prepare { entry, .. } => {
                 let mut prev_hash = entry.prev_hash;
@@ -548,7 +548,7 @@ impl Play {
     }
 
     /// Changes the held messages that match.
-    fn alter(&mut self, words: &[&str], change: impl Fn(&mut PeerMessage) -> Told) -> Told {
+    fn alter(&mut self, words: &[&str], change: impl Fn(&mut PeerMessage) -> Verdict) -> Verdict {
         let mut taken = self.take_held(words)?;
         taken.iter_mut().try_for_each(|packet| change(&mut packet.envelope.message))?;
         self.held.extend(taken);

@@ -280,7 +280,7 @@ impl Endpoint for Create {
         let name = draft.name(body.name.as_deref())?;
         let rights = body.rights().for_new_app(&draft)?;
         let settings = draft.settings.stored(&name)?;
-        let is_limited = is_limited(body.reach, context.api.service.refresh_is_closed().await)?;
+        let is_limited = is_limited(body.reach, context.api.service.refresh_has_accounts().await)?;
         confirm(context, body.password).await?;
         let add = |secrets| (AppChange::Add { settings, secrets, position }, is_limited);
         Reply::of(&change_with_secrets(context, name, add, rights, draft.warnings).await?)

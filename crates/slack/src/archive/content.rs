@@ -3,7 +3,7 @@
 use super::writer::{ExportError, Progress};
 use lockstep_actors::files::FileFolder;
 use lockstep_chat::files::stored;
-use lockstep_chat::{FileId, Manifest, PIECE_BYTES};
+use lockstep_chat::{FILE_CHUNK_BYTES, FileId, Manifest};
 use lockstep_protocol::storage::kv::ReadKv;
 use std::io::{self, Write};
 
@@ -23,20 +23,22 @@ impl<'a> Content<'a> {
         let last_byte = bytes.saturating_sub(1);
         let is_whole = match &manifest {
             Some(manifest) => files.has_copy(&manifest.name()),
-            None => stored::piece(kv, id, last_byte / PIECE_BYTES)?.len() > (last_byte % PIECE_BYTES) as usize,
+            None => {
+                stored::chunk(kv, id, last_byte / FILE_CHUNK_BYTES)?.len() > (last_byte % FILE_CHUNK_BYTES) as usize
+            }
         };
         Ok(is_whole.then_some(Self { kv, files, id, bytes, manifest }))
     }
 
-    /// Writes one piece at a time, because a file may have 2 GiB.
+    /// Writes one chunk at a time, because a file may have 2 GiB.
     pub fn write(&self, out: &mut dyn Write, progress: &dyn Progress) -> Result<(), ExportError> {
-        let mut pieces = self.manifest.as_ref().map(Manifest::pieces);
-        for number in 0..self.bytes.div_ceil(PIECE_BYTES) {
+        let mut chunks = self.manifest.as_ref().map(Manifest::chunks);
+        for number in 0..self.bytes.div_ceil(FILE_CHUNK_BYTES) {
             progress.go_on()?;
             let damaged = || io::Error::other(format!("the temporary copy of file {} is damaged", self.id));
-            out.write_all(&match pieces.as_mut().and_then(Iterator::next) {
-                Some(piece) => self.files.read_copy(&piece).ok_or_else(damaged)?,
-                None => stored::piece(self.kv, self.id, number)?,
+            out.write_all(&match chunks.as_mut().and_then(Iterator::next) {
+                Some(chunk) => self.files.read_copy(&chunk).ok_or_else(damaged)?,
+                None => stored::chunk(self.kv, self.id, number)?,
             })?;
         }
         Ok(())

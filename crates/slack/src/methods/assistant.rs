@@ -5,7 +5,7 @@ use super::request::{SlackRequest, channel};
 use super::table::Answer;
 use lockstep_chat::{CheckWriter, ReadMessage, thread_of};
 use lockstep_gateway::error::ApiError;
-use lockstep_gateway::signals::{Prompt, StatusPlace};
+use lockstep_gateway::signals::{Prompt, StatusLocation};
 use lockstep_parse::names;
 use lockstep_parse::slack::content::list;
 use lockstep_protocol::ids::Timestamp;
@@ -31,7 +31,7 @@ fn prompt(sent: &Value) -> Option<Prompt> {
 
 impl SlackRequest<'_> {
     /// The thread of the request, if the caller may write there.
-    async fn status_place(&self) -> Result<StatusPlace, SlackError> {
+    async fn status_place(&self) -> Result<StatusLocation, SlackError> {
         self.caller.require_proof()?;
         let named = channel(self.parameters.needed("channel_id")?)?;
         let channel = self.read_own(CheckWriter { channel: named }).await?;
@@ -39,7 +39,7 @@ impl SlackRequest<'_> {
         let counted = self.api.signal_quotas.count((user.clone(), user.clone()), Instant::now());
         counted.map_err(|_| ApiError::TooOften { seconds: 1 })?;
         let Some(thread) = self.parameters.text("thread_ts") else {
-            return Ok(StatusPlace { channel, thread: None, user });
+            return Ok(StatusLocation { channel, thread: None, user });
         };
         let unknown = || SlackError::because("invalid_thread_ts", "thread_ts must name a message of this conversation");
         let id = Timestamp::parse(thread).map_err(|_| unknown())?;
@@ -48,7 +48,7 @@ impl SlackRequest<'_> {
             Err(refused) if refused.code != "message_not_found" => return Err(refused),
             Ok(_) | Err(_) => return Err(unknown()),
         };
-        Ok(StatusPlace { channel, thread: Some(thread_of(&found.notes).map_or(id, |(first, _)| first)), user })
+        Ok(StatusLocation { channel, thread: Some(thread_of(&found.notes).map_or(id, |(first, _)| first)), user })
     }
 
     async fn show_status(&self, status: &str) -> Answer {

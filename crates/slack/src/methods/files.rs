@@ -8,8 +8,8 @@ use super::table::Answer;
 use super::upload;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
-    BeginFile, Caller, ChannelName, FILES_MAX, FileId, FileInfo, FileName, FilePlace, Mentions, MimeType, PlaceFile,
-    PostPart, Proof, ReadFilePlace, slack,
+    BeginFile, Caller, ChannelName, FILES_MAX, FileId, FileInfo, FileLocation, FileName, Mentions, MimeType, PlaceFile,
+    PostPart, Proof, ReadFileLocation, slack,
 };
 use lockstep_parse::file_type::{BYTES, kind_of, or_by_name};
 use lockstep_parse::media_type::MediaType;
@@ -71,7 +71,7 @@ impl SlackRequest<'_> {
         Ok(json!({ "file_id": compact('F', id), "upload_url": format!("{}/api/upload/{code}", self.asked_url()) }))
     }
 
-    fn file_json(&self, FilePlace { file, user, message, .. }: &FilePlace) -> Value {
+    fn file_json(&self, FileLocation { file, user, message, .. }: &FileLocation) -> Value {
         let mut json = self.renderer().file(file, user.as_str(), message.as_ref().map(|(channel, _)| channel));
         json["channels"] = json!([]);
         json["groups"] = json!([]);
@@ -90,21 +90,21 @@ impl SlackRequest<'_> {
 
     pub async fn file(&self) -> Answer {
         let id = expand('F', self.parameters.needed("file")?).map(FileId).ok_or_else(unknown)?;
-        Ok(json!({ "file": self.file_json(&*self.read(ReadFilePlace { id }).await?), "comments": [] }))
+        Ok(json!({ "file": self.file_json(&*self.read(ReadFileLocation { id }).await?), "comments": [] }))
     }
 
     /// The caller's complete files that the request names, each once, with their titles.
-    async fn uploaded(&self) -> Result<Vec<(FilePlace, String)>, SlackError> {
+    async fn uploaded(&self) -> Result<Vec<(FileLocation, String)>, SlackError> {
         self.api.service.may_enter(&self.caller).await?;
         let listed = self.parameters.json("files").flatten();
         let listed = listed.as_deref().and_then(Value::as_array).filter(|all| (1..=FILES_MAX).contains(&all.len()));
         let wrong = || {
             SlackError::because("invalid_arguments", format!("files: must list 1 to {FILES_MAX} objects with an `id`"))
         };
-        let mut all = Vec::<(FilePlace, String)>::new();
+        let mut all = Vec::<(FileLocation, String)>::new();
         for one in listed.ok_or_else(wrong)? {
             let id = expand('F', one["id"].as_str().ok_or_else(wrong)?).map(FileId).ok_or_else(unknown)?;
-            let found = *self.read_with(Proof::Gateway, ReadFilePlace { id }).await?;
+            let found = *self.read_with(Proof::Gateway, ReadFileLocation { id }).await?;
             if found.user != self.me || found.received < found.file.info.bytes {
                 return Err(unknown());
             }
@@ -118,13 +118,17 @@ impl SlackRequest<'_> {
     }
 
     /// Posts one message with the files. A repeated request posts no second one.
-    async fn share(&self, channel: &ChannelName, files: &mut [(FilePlace, String)]) -> Result<Timestamp, SlackError> {
+    async fn share(
+        &self,
+        channel: &ChannelName,
+        files: &mut [(FileLocation, String)],
+    ) -> Result<Timestamp, SlackError> {
         let titles = without_alerts(Vec::from_iter(files.iter().map(|(_, title)| title.as_str())).join(", "));
         let comment = self.parameters.text("initial_comment").filter(|comment| !comment.trim().is_empty());
         let mut sent = Parameters(self.parameters.0.clone());
         sent.0.insert("text".to_owned(), comment.unwrap_or(&titles).into());
         let post = posted((channel.clone(), sent.text("thread_ts")), false, Content::of(&sent)?)?;
-        for (FilePlace { file, .. }, _) in files.iter_mut().filter(|(one, _)| one.message.is_none()) {
+        for (FileLocation { file, .. }, _) in files.iter_mut().filter(|(one, _)| one.message.is_none()) {
             let first = self
                 .api
                 .service
@@ -159,7 +163,7 @@ impl SlackRequest<'_> {
             let id = self.share(&channel, &mut files).await?;
             files.iter_mut().for_each(|(file, _)| file.message = Some((channel.clone(), id)));
         }
-        let titled = |(file, title): &(FilePlace, String)| {
+        let titled = |(file, title): &(FileLocation, String)| {
             let mut json = self.file_json(file);
             json["title"] = json!(title);
             json

@@ -257,7 +257,7 @@ fn add_extras(json: &mut Value, mut extras: Map<String, Value>) {
     }
 }
 
-/// A user. In an open cluster, a name needs no account.
+/// A user. In a cluster without accounts, a name needs no account.
 pub fn user(name: &UserName, profile: Option<&Profile>) -> Value {
     let account = profile.map(|profile| &profile.account);
     let shown = account.and_then(|account| account.display_name.as_ref()).map_or(name.as_str(), Label::as_str);

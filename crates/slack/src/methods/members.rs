@@ -150,7 +150,7 @@ impl SlackRequest<'_> {
         let mut last = if page.has_more { page.profiles.last().map(|last| last.account.user.clone()) } else { None };
         let active = page.profiles.into_iter().map(|profile| profile.account).filter(|account| !account.is_disabled);
         let mut members = Vec::from_iter(active.map(|account| account.user));
-        // In an open cluster, the caller may have no account.
+        // In a cluster without accounts, the caller may have no account.
         if after.is_none_or(|after| after < self.me)
             && last.as_ref().is_none_or(|last| self.me <= *last)
             && let Err(place) = members.binary_search(&self.me)
@@ -176,7 +176,7 @@ impl SlackRequest<'_> {
         let active = self
             .read(FindUsers { words: None, names: None, filter: UserFilter::Active, channel: None, window })
             .await?;
-        // In an open cluster, the caller may have no account.
+        // In a cluster without accounts, the caller may have no account.
         Ok(active.total as usize + usize::from(self.account(&self.me).await?.is_none()))
     }
 

@@ -6,7 +6,7 @@ use lockstep_chat::{AgentRefusal, Invalid, PeopleRefusal, Refusal};
 use lockstep_gateway::error::{ApiError, ServiceError, brief};
 use lockstep_parse::slack::Rejected;
 use lockstep_protocol::operation::OperationError;
-use lockstep_protocol::walls::Panicked;
+use lockstep_protocol::panic_boundaries::Panicked;
 use serde_json::json;
 
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -22,7 +22,7 @@ use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{IdempotencyKey, ScopedKey};
 use std::borrow::Cow;
 
-/// The prefix of pseudo-tokens in an open cluster. `open-ada` claims to be ada, without a proof.
+/// The prefix of pseudo-tokens in a cluster without accounts. `open-ada` claims to be ada, without a proof.
 const OPEN: &str = "open";
 
 #[derive(Clone)]

@@ -23,7 +23,7 @@ const PURPOSE: &str = "upload address";
 const LIFE_US: u64 = 30 * 60 * 1_000_000;
 
 pub fn code(keys: &MailKeys, caller: &Caller, id: FileId, now: Timestamp) -> String {
-    keys.seal(PURPOSE, (caller, id, now))
+    keys.encrypt(PURPOSE, (caller, id, now))
 }
 
 fn refused(code: &'static str, cause: &str) -> SlackError {

@@ -1,4 +1,4 @@
-//! `users.*` and `bots.info`: accounts. In an open cluster every name is a user, and needs no account.
+//! `users.*` and `bots.info`: accounts. In a cluster without accounts every name is a user, and needs no account.
 
 use super::history::{PAGE_BYTES_MAX, paged};
 use super::json::{bot, user};
@@ -58,7 +58,7 @@ impl SlackRequest<'_> {
         let unknown = || SlackError::because("user_not_found", "there is no user with this id");
         let name = slack::user_of(id).ok_or_else(unknown)?;
         let account = self.account(&name).await?;
-        if account.is_none() && self.api.service.refresh_is_closed().await {
+        if account.is_none() && self.api.service.refresh_has_accounts().await {
             return Err(unknown());
         }
         Ok(self.users_json(account.as_slice()).await?.pop().unwrap_or_else(|| user(&name, None)))
@@ -74,10 +74,10 @@ impl SlackRequest<'_> {
     }
 
     pub async fn user_by_email(&self) -> Answer {
-        let is_closed = self.read_own(ReadAccess).await?.is_closed;
+        let has_accounts = self.read_own(ReadAccess).await?.has_accounts;
         let wanted = self.parameters.needed("email")?.trim();
         let view = self.view(Referred { address: EmailAddress::new(wanted).ok(), ..Referred::default() }).await?;
-        if !(is_closed && view.is_exact) {
+        if !(has_accounts && view.is_exact) {
             return Err(SlackError::because(
                 "not_allowed_token_type",
                 "only the bots of a closed cluster see addresses; use a bot's token",

@@ -160,7 +160,7 @@ async fn report_lost_channel(
         Ok(()) | Err(_) => return written,
     };
 
-    Box::pin(refused_webhooks::tell_admins(api, webhook, channel, cause)).await; // Boxed to keep the usual future small.
+    Box::pin(refused_webhooks::notify_admins(api, webhook, channel, cause)).await; // Boxed to keep the usual future small.
     written
 }
 

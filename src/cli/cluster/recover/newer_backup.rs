@@ -4,22 +4,22 @@
 
 use crate::cli::common::terminal::safe;
 use crate::cli::common::{CommandError, block_on};
-use crate::cli::data::restore::read_vault;
+use crate::cli::data::restore::read_metadata;
 use crate::settings::Settings;
 use lockstep_actors::engine::Engine;
-use lockstep_gateway::upkeep::backups::Backups;
-use lockstep_gateway::upkeep::backups::seconds;
-use lockstep_gateway::upkeep::settings::TeamSettings;
+use lockstep_gateway::maintenance::backups::Backups;
+use lockstep_gateway::maintenance::backups::seconds;
+use lockstep_gateway::maintenance::settings::TeamSettings;
 use lockstep_outgoing::http::Policy;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::storage::Storage;
-use lockstep_repository::{BackupName, Place, Repository};
+use lockstep_repository::{BackupLocation, BackupName, Repository};
 use lockstep_setup::folder::Folder;
 use std::path::Path;
 use std::sync::mpsc;
 use std::time::Duration;
 
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// A failure is only told, because the last resort must work without the backups.
 pub(super) fn describe(
@@ -42,8 +42,8 @@ fn compare(
     config: &Path,
     last_write: Timestamp,
 ) -> Result<String, CommandError> {
-    let (team, _) = read_vault::<TeamSettings>(storage.kv_mut())?.unwrap_or_default();
-    let (backups, _) = read_vault::<Backups>(storage.kv_mut())?.unwrap_or_default();
+    let (team, _) = read_metadata::<TeamSettings>(storage.kv_mut())?.unwrap_or_default();
+    let (backups, _) = read_metadata::<Backups>(storage.kv_mut())?.unwrap_or_default();
     let place = team.backups.clone().ok_or_else(|| CommandError::new("this node knows no place for them"))?.place;
     let address = safe(&place.to_string());
 
@@ -53,8 +53,8 @@ fn compare(
     };
 
     let access = match &place {
-        Place::Folder(_) => String::new(),
-        Place::Bucket(bucket) => format!(" --access-key {}", safe(&bucket.key_id)),
+        BackupLocation::Folder(_) => String::new(),
+        BackupLocation::Bucket(bucket) => format!(" --access-key {}", safe(&bucket.key_id)),
     };
     let file = safe(&config.display().to_string());
     let end = match Folder::of(config) {
@@ -70,8 +70,8 @@ fn compare(
 }
 
 /// A thread that hangs in a share cannot be ended, so it is left behind.
-fn list(place: Place, id: Option<u64>, policy: Policy) -> Result<Vec<BackupName>, CommandError> {
-    let silence = CommandError::new(safe(&format!("{place} has not answered within {} s", PATIENCE.as_secs())));
+fn list(place: BackupLocation, id: Option<u64>, policy: Policy) -> Result<Vec<BackupName>, CommandError> {
+    let silence = CommandError::new(safe(&format!("{place} has not answered within {} s", TIMEOUT.as_secs())));
     let (sender, listed) = mpsc::channel();
     std::thread::spawn(move || {
         let all = block_on(async {
@@ -81,5 +81,5 @@ fn list(place: Place, id: Option<u64>, policy: Policy) -> Result<Vec<BackupName>
         });
         let _ = sender.send(all.map_err(CommandError::from)); // The command may have stopped waiting.
     });
-    listed.recv_timeout(PATIENCE).unwrap_or(Err(silence))
+    listed.recv_timeout(TIMEOUT).unwrap_or(Err(silence))
 }

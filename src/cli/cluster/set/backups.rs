@@ -8,11 +8,11 @@ use crate::cli::data::repository::Access;
 use clap::Args;
 use lockstep_console::output::{self, complain, say};
 use lockstep_console::typed_path;
-use lockstep_gateway::upkeep::backups::Backups;
-use lockstep_gateway::upkeep::risks::is_same_disk;
-use lockstep_gateway::upkeep::settings::{BackupPlan, TeamSettings};
+use lockstep_gateway::maintenance::backups::Backups;
+use lockstep_gateway::maintenance::risks::is_same_disk;
+use lockstep_gateway::maintenance::settings::{BackupPlan, TeamSettings};
 use lockstep_outgoing::http::Policy;
-use lockstep_repository::{BackupName, Error, Place, PublicKey, RecoveryKey, Repository};
+use lockstep_repository::{BackupLocation, BackupName, Error, PublicKey, RecoveryKey, Repository};
 use std::fs;
 use std::os::unix::fs::{MetadataExt, chown};
 use std::path::{Path, PathBuf};
@@ -59,18 +59,18 @@ impl Arguments {
         let service = team.operator.service();
         let Some(address) = &self.address else {
             team.change(NAME, "The team makes no more backups".into(), |settings| settings.backups = None).await?;
-            service.change_vault(Backups::turn_off).await?;
+            service.change_metadata(Backups::turn_off).await?;
             if self.forget {
-                service.change_vault(Backups::forget_place).await?;
+                service.change_metadata(Backups::forget_place).await?;
             }
             return Ok(());
         };
         let policy = team.own.outgoing_policy()?;
         let place = self.access.place(address, &policy).await?;
-        let stored: TeamSettings = service.read_vault().await?;
+        let stored: TeamSettings = service.read_metadata().await?;
         let is_replaced = self.replaces_folder(&stored, &place, &policy).await.map_err(unchanged)?;
 
-        let backups: Backups = service.read_vault().await?;
+        let backups: Backups = service.read_metadata().await?;
         announce(self.key_to_keep(stored.backups.as_ref(), backups.last_place()).as_slice());
         let months = self.months.or(stored.backups.as_ref().map(|plan| plan.months)).unwrap_or(MONTHS);
         let mut effects = Vec::from_iter(lost_months(stored.backups.as_ref(), &backups, &place, months));
@@ -78,7 +78,7 @@ impl Arguments {
         self.confirmation.require(&effects).await?;
 
         let mut folder_id = None;
-        if let Place::Folder(folder) = &place {
+        if let BackupLocation::Folder(folder) = &place {
             let kept_id = if is_replaced { None } else { stored.folder_id(&place) };
             let id = kept_id.unwrap_or_else(|| fastrand::u64(..));
             Repository::with_id(&place, Some(id), &policy)?.prepare().await.map_err(unchanged)?;
@@ -105,7 +105,7 @@ impl Arguments {
         };
         team.change(NAME, sentence, choose).await?;
         if is_replaced {
-            service.change_vault(Backups::forget_place).await?;
+            service.change_metadata(Backups::forget_place).await?;
             say(
                 "WARNING: this path had another folder earlier. If its share is not mounted, mount it, and repeat this with --new-folder.",
             );
@@ -116,7 +116,7 @@ impl Arguments {
         {
             say(format_args!("The backups at {former} stay until you delete them."));
         }
-        let request = service.change_vault(Backups::begin_again).await?;
+        let request = service.change_metadata(Backups::begin_again).await?;
         nightly::wait_and_report(&team.operator, &plan, request, false).await
     }
 
@@ -131,7 +131,12 @@ impl Arguments {
     }
 
     /// Whether the team has chosen another folder at this path before. Only the flag replaces the one in use.
-    async fn replaces_folder(&self, stored: &TeamSettings, place: &Place, policy: &Policy) -> Result<bool, Error> {
+    async fn replaces_folder(
+        &self,
+        stored: &TeamSettings,
+        place: &BackupLocation,
+        policy: &Policy,
+    ) -> Result<bool, Error> {
         let id = stored.folder_id(place);
         let is_in_use = stored.backups.as_ref().is_some_and(|plan| plan.place == *place);
         if id.is_none() && !is_in_use {
@@ -146,7 +151,7 @@ impl Arguments {
 }
 
 /// The next backup thins out the earlier ones at its place, also if backups were turned off in between.
-fn lost_months(plan: Option<&BackupPlan>, backups: &Backups, place: &Place, months: u16) -> Option<String> {
+fn lost_months(plan: Option<&BackupPlan>, backups: &Backups, place: &BackupLocation, months: u16) -> Option<String> {
     let kept = plan.map_or_else(|| backups.catalog.month_count(), |plan| plan.months.into());
     let is_lost = backups.last_place() == Some(&place.to_string()) && usize::from(months) < kept;
     is_lost.then(|| {
@@ -155,7 +160,7 @@ fn lost_months(plan: Option<&BackupPlan>, backups: &Backups, place: &Place, mont
 }
 
 /// `None` also for a place that cannot be listed. Its preparation names the cause.
-async fn other_team_at(place: &Place, policy: &Policy, own: &Backups) -> Option<String> {
+async fn other_team_at(place: &BackupLocation, policy: &Policy, own: &Backups) -> Option<String> {
     let all = Repository::new(place, policy).ok()?.backups().await.ok()?;
     let is_own = |name: &BackupName| own.catalog.knows(&name.series);
     if all.iter().any(is_own) {
@@ -170,7 +175,7 @@ async fn other_team_at(place: &Place, policy: &Policy, own: &Backups) -> Option<
 }
 
 /// Tests the place, and warns if deletions do not free it. `deleted` names the data that would stay there.
-pub(super) async fn prepare(place: &Place, policy: &Policy, deleted: &str) -> Result<(), CommandError> {
+pub(super) async fn prepare(place: &BackupLocation, policy: &Policy, deleted: &str) -> Result<(), CommandError> {
     let repository = Repository::new(place, policy)?;
     repository.prepare().await.map_err(unchanged)?;
 

@@ -16,7 +16,7 @@ use lockstep_console::typed_path;
 use lockstep_gateway::service::files::bucket::{BucketChoice, Phase};
 use lockstep_outgoing::bucket::{Bucket, BucketSettings};
 use lockstep_outgoing::http::Policy;
-use lockstep_repository::Place;
+use lockstep_repository::BackupLocation;
 use std::path::PathBuf;
 
 const NAME: &str = "bucket";
@@ -51,12 +51,12 @@ impl Arguments {
         let service = team.operator.service();
         let policy = team.own.outgoing_policy()?;
         let settings = self.access.bucket(address, &policy).await?;
-        let before: BucketChoice = service.read_vault().await?;
+        let before: BucketChoice = service.read_metadata().await?;
         if !self.replace {
             require_no_other(&before, &settings)?;
         }
 
-        prepare(&Place::Bucket(settings.clone()), &policy, "deleted files").await?;
+        prepare(&BackupLocation::Bucket(settings.clone()), &policy, "deleted files").await?;
         require_private(&settings, &policy).await.map_err(unchanged)?;
 
         if other(&before, &settings).is_some() {
@@ -93,7 +93,7 @@ impl Arguments {
             };
             Ok(())
         };
-        service.change_vault(choose).await?
+        service.change_metadata(choose).await?
     }
 }
 
@@ -128,18 +128,18 @@ fn require_no_other(choice: &BucketChoice, wanted: &BucketSettings) -> Result<()
 
 async fn forget(team: &Team, location: &str) -> Result<(), CommandError> {
     let service = team.operator.service();
-    if !service.read_vault::<BucketChoice>().await?.former.contains(location) {
+    if !service.read_metadata::<BucketChoice>().await?.former.contains(location) {
         return Err(CommandError::new(format!("{} is no former folder. `lockstep erase` names them", safe(location))));
     }
 
     team.change(NAME, format!("The former folder {location} counts as deleted"), |_| {}).await?;
-    service.change_vault(|choice: &mut BucketChoice| choice.former.remove(location)).await?;
+    service.change_metadata(|choice: &mut BucketChoice| choice.former.remove(location)).await?;
     Ok(())
 }
 
 async fn leave(team: &Team) -> Result<(), CommandError> {
     let service = team.operator.service();
-    let before: BucketChoice = service.read_vault().await?;
+    let before: BucketChoice = service.read_metadata().await?;
     if before.phase == Phase::Filling
         && let Some(BucketSettings { address, .. }) = &before.settings
     {
@@ -152,9 +152,9 @@ async fn leave(team: &Team) -> Result<(), CommandError> {
             choice.phase = Phase::Returning;
         }
     };
-    service.change_vault(turn).await?;
+    service.change_metadata(turn).await?;
     loop {
-        match service.read_vault().await? {
+        match service.read_metadata().await? {
             BucketChoice { settings: None, .. } => break,
             BucketChoice { phase: Phase::Filling, .. } => {
                 return Err(CommandError::new("somebody has chosen a bucket again"));

@@ -10,9 +10,9 @@ use lockstep_chat::Source;
 use lockstep_console::output::say;
 use lockstep_console::typed_path;
 use lockstep_gateway::auth::secrets;
+use lockstep_gateway::maintenance::directory::{Directory, Ldap, Scim};
 use lockstep_gateway::provisioning::ldap::{Report, Sync, sync_team};
 use lockstep_gateway::provisioning::release;
-use lockstep_gateway::upkeep::directory::{Directory, Ldap, Scim};
 use lockstep_outgoing::ldap::{GROUPS_FILTER, PEOPLE_FILTER, Server};
 use serde_json::Value;
 use std::path::PathBuf;
@@ -118,7 +118,7 @@ impl LdapArguments {
             return Ok(release(&service, Source::Ldap).await?);
         }
         if let Some(url) = &self.url {
-            require_closed(team).await?;
+            require_accounts(team).await?;
             let server = self.server(url)?;
             let report = Sync::prepare(&service, &server, self.force).await.map_err(unchanged)?.report();
             if self.dry_run {
@@ -135,10 +135,10 @@ impl LdapArguments {
     }
 }
 
-async fn require_closed(team: &Team) -> Result<(), CommandError> {
+async fn require_accounts(team: &Team) -> Result<(), CommandError> {
     let open =
         || CommandError::new("the cluster is open, so it has no accounts to manage; close it with `lockstep auth on`");
-    team.operator.is_closed().await?.then_some(()).ok_or_else(open)
+    team.operator.has_accounts().await?.then_some(()).ok_or_else(open)
 }
 
 /// The admins hear of the change first, so that no crash can keep it from them.
@@ -149,11 +149,11 @@ async fn change(
     change: impl Fn(&mut Directory),
 ) -> Result<(), CommandError> {
     team.change(name, sentence, |_| {}).await?;
-    Ok(team.operator.service().change_vault(change).await?)
+    Ok(team.operator.service().change_metadata(change).await?)
 }
 
 pub(super) async fn set_scim(team: &Team, is_on: bool, confirmation: &Confirmation) -> Result<(), CommandError> {
-    let present: Directory = team.operator.service().read_vault().await?;
+    let present: Directory = team.operator.service().read_metadata().await?;
     let loss = "this ends the token with which the company's directory removes leavers".to_owned();
     confirmation.require(present.scim.map(|_| loss).as_slice()).await?;
 
@@ -161,7 +161,7 @@ pub(super) async fn set_scim(team: &Team, is_on: bool, confirmation: &Confirmati
         change(team, "scim", "No directory manages people through SCIM any more".into(), |all| all.scim = None).await?;
         return Ok(release(&team.operator.service(), Source::Scim).await?);
     }
-    require_closed(team).await?;
+    require_accounts(team).await?;
     // With another prefix, no gateway takes it for a user's token.
     let token = format!("scim_{}", data_encoding::HEXLOWER.encode(&secrets::random::<32>()?));
     let scim = Scim { token: secrets::hash(&token), changed_at: None };

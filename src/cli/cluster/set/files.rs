@@ -6,8 +6,8 @@ use crate::cli::common::terminal::bytes;
 use crate::settings::BOUNDS;
 use clap::Args;
 use lockstep_console::output::complain;
-use lockstep_gateway::upkeep::file_limits::{FileLimits, OwnFileLimits};
-use lockstep_gateway::upkeep::settings::{FILES, TeamSettings};
+use lockstep_gateway::maintenance::file_limits::{FileLimits, OwnFileLimits};
+use lockstep_gateway::maintenance::settings::{FILES, TeamSettings};
 
 const UNITS: [(&str, i64); 4] = [("KiB", 1 << 10), ("MiB", 1 << 20), ("GiB", 1 << 30), ("TiB", 1 << 40)];
 
@@ -48,7 +48,7 @@ impl Arguments {
             return Err(CommandError::usage("give --max-file-bytes, --max-bytes or --off"));
         }
 
-        let stored = team.operator.service().read_vault::<TeamSettings>().await?.files;
+        let stored = team.operator.service().read_metadata::<TeamSettings>().await?.files;
         let kept = if self.off { FileLimits::default() } else { stored };
         let limits = OwnFileLimits { max_bytes: self.max_bytes, max_file_bytes: self.max_file_bytes }.over(kept);
 

@@ -17,8 +17,8 @@ use lockstep_api::v1::company::DirectoryJson;
 use lockstep_api::v1::machines::SettingsJson;
 use lockstep_chat::{Act, Label, RecordAct};
 use lockstep_console::output::{complain, say};
-use lockstep_gateway::upkeep::Stored;
-use lockstep_gateway::upkeep::settings::{ALLOWED_HOSTS, TeamSettings};
+use lockstep_gateway::maintenance::Stored;
+use lockstep_gateway::maintenance::settings::{ALLOWED_HOSTS, TeamSettings};
 use lockstep_outgoing::Secret;
 use lockstep_outgoing::http::Client;
 use serde_json::{Value, json};
@@ -27,7 +27,7 @@ use std::process::ExitCode;
 use std::time::Duration;
 use url::Url;
 
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 #[derive(Debug, Args)]
 #[command(mut_arg("config", |config| config.global(true)))]
@@ -98,7 +98,7 @@ struct Team {
 
 pub async fn run(Arguments { what, config, json }: Arguments) -> Result<ExitCode, CommandError> {
     let config = config.find()?;
-    let team = Team { operator: Operator::new(&config, PATIENCE)?, own: Settings::load_any(&config)?.0, config };
+    let team = Team { operator: Operator::new(&config, TIMEOUT)?, own: Settings::load_any(&config)?.0, config };
     match what {
         None => team.show(json).await?,
         Some(SetCommand::Mail(arguments)) => arguments.run(&team).await?,
@@ -129,7 +129,7 @@ impl Team {
                 settings.differing.iter().filter(|(_, names)| names.contains(name)).map(|(one, _)| one.clone()),
             )
         };
-        let differing = self.operator.service().change_vault(announced).await?;
+        let differing = self.operator.service().change_metadata(announced).await?;
         say(format_args!("{}.", safe(&sentence)));
         if !differing.is_empty() {
             let gateways = safe(&differing.join(", "));

@@ -10,13 +10,13 @@ use crate::cli::data::backup::nightly;
 use crate::cli::data::repair::names;
 use crate::cli::data::repository::Opened;
 use lockstep_actors::wall_clock::now;
+use lockstep_gateway::maintenance::backups::Backups;
+use lockstep_gateway::maintenance::risks::RiskFacts;
+use lockstep_gateway::maintenance::settings::TeamSettings;
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::service::files::bucket::{BucketChoice, Flaw};
-use lockstep_gateway::upkeep::backups::Backups;
-use lockstep_gateway::upkeep::risks::RiskFacts;
-use lockstep_gateway::upkeep::settings::TeamSettings;
 use lockstep_protocol::verify::Finding;
-use lockstep_repository::{BackupName, Place, Reader, RecoveryKey, Repository};
+use lockstep_repository::{BackupLocation, BackupName, Reader, RecoveryKey, Repository};
 use serde::Serialize;
 use serde_json::json;
 use std::collections::BTreeSet;
@@ -25,7 +25,7 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 /// The wait for a primary.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 const NEW_BACKUP: &str = "`lockstep backup --now --check-all` makes a new one";
 
 /// The worst one is the last.
@@ -63,7 +63,7 @@ pub(super) async fn run(
     key: Option<RecoveryKey>,
     is_json: bool,
 ) -> Result<ExitCode, CommandError> {
-    let operator = Operator::new(config, PATIENCE)?;
+    let operator = Operator::new(config, TIMEOUT)?;
     let service = operator.service();
     let unchecked = |failure: CommandError| State::Unchecked.because(failure.text);
     let parts = [
@@ -101,7 +101,7 @@ fn replicas(report: &Report) -> Part {
 }
 
 async fn bucket(service: &ClientService) -> Result<Part, CommandError> {
-    let choice: BucketChoice = service.read_vault().await?;
+    let choice: BucketChoice = service.read_metadata().await?;
     if !choice.may_have_files() {
         return Ok(State::Whole.because("the team keeps no files in a bucket"));
     }
@@ -110,7 +110,7 @@ async fn bucket(service: &ClientService) -> Result<Part, CommandError> {
     let gaps = service.bucket(&choice)?.survey(&mut seen).await?;
     service.record_survey(&choice, &gaps).await?;
 
-    let flaws = gaps.iter().flat_map(|gap| &gap.pieces).map(|(_, flaw)| flaw);
+    let flaws = gaps.iter().flat_map(|gap| &gap.chunks).map(|(_, flaw)| flaw);
     let files = names(&gaps);
     Ok(match flaws.max_by_key(|flaw| **flaw == Flaw::Damaged) {
         None => State::Whole.because(format!("all {} files were read", seen.len())),
@@ -121,12 +121,12 @@ async fn bucket(service: &ClientService) -> Result<Part, CommandError> {
 
 async fn backup(operator: &Operator, key: Option<RecoveryKey>) -> Result<Part, CommandError> {
     let service = &operator.service();
-    let team = service.read_vault::<TeamSettings>().await?;
+    let team = service.read_metadata::<TeamSettings>().await?;
     let plan = team
         .backups
         .clone()
         .ok_or_else(|| CommandError::new("the team has no nightly backups. Run `lockstep set backups ADDRESS`"))?;
-    let backups: Backups = service.read_vault().await?;
+    let backups: Backups = service.read_metadata().await?;
     let none = "none was made since the last restore or choice of a place. Run `lockstep backup --now`";
     let made = backups.made(&plan).last().ok_or_else(|| CommandError::new(none))?;
 
@@ -153,7 +153,7 @@ async fn backup(operator: &Operator, key: Option<RecoveryKey>) -> Result<Part, C
         match decrypt(service, &plan.place, &name, key).await {
             Ok(()) => {
                 // The backup is whole, also if the cluster takes no write now. The risk then stays on the list.
-                let _ = service.change_vault(|record: &mut RiskFacts| record.key_test.clone_from(&key_test)).await;
+                let _ = service.change_metadata(|record: &mut RiskFacts| record.key_test.clone_from(&key_test)).await;
                 return Ok(intact("was decrypted and read"));
             }
             Err(failure) => if_intact = State::Unchecked.because(failure.text),
@@ -174,7 +174,7 @@ async fn backup(operator: &Operator, key: Option<RecoveryKey>) -> Result<Part, C
 
 async fn decrypt(
     service: &ClientService,
-    place: &Place,
+    place: &BackupLocation,
     name: &BackupName,
     key: RecoveryKey,
 ) -> Result<(), CommandError> {

@@ -20,11 +20,11 @@ pub type Checked = Result<FileCheck, String>;
 pub async fn check(
     operator: &Operator,
     addresses: &BTreeMap<NodeId, ReplicaAddress>,
-    patience: Duration,
+    timeout: Duration,
 ) -> BTreeMap<NodeId, Checked> {
     let reachable = addresses.iter().filter_map(|(id, address)| Some((*id, address.as_ref().ok()?)));
     let ask = async |(id, address)| {
-        (id, operator.port.check_files(address, patience).await.map_err(|failed| failed.to_string()))
+        (id, operator.port.check_files(address, timeout).await.map_err(|failed| failed.to_string()))
     };
     join_all(reachable.map(ask)).await.into_iter().collect()
 }

@@ -13,15 +13,15 @@ use crate::settings::Settings;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{Act, Manifest, Piece};
+use lockstep_chat::{Act, FileChunk, Manifest};
 use lockstep_console::output::say;
-use lockstep_gateway::upkeep::backups::Backups;
-use lockstep_gateway::upkeep::backups::seconds;
-use lockstep_gateway::upkeep::machines::live_gateways;
-use lockstep_gateway::upkeep::settings::{BackupPlan, TeamSettings};
+use lockstep_gateway::maintenance::backups::Backups;
+use lockstep_gateway::maintenance::backups::seconds;
+use lockstep_gateway::maintenance::machines::live_gateways;
+use lockstep_gateway::maintenance::settings::{BackupPlan, TeamSettings};
 use lockstep_jobs::backup::Attempt;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::walls::{Panicked, Wall};
+use lockstep_protocol::panic_boundaries::{PanicBoundary, Panicked};
 use lockstep_repository::{Catalog, Error, Made, PART_BYTES_MAX, Repository, Writer};
 use lockstep_setup::portable::Portable;
 use std::collections::BTreeSet;
@@ -32,7 +32,7 @@ use tokio::time::sleep;
 
 const POLL: Duration = Duration::from_secs(2);
 const SAVE_INTERVAL: Duration = Duration::from_secs(60);
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 const PARTS_AT_ONCE: usize = 4;
 /// The other gateways have had their turn after this time.
 const TURNS: Duration = Duration::from_secs(5);
@@ -44,7 +44,7 @@ impl<F: AsyncFn(&Catalog) -> Result<(), Error>> Save for F {}
 /// Returns the time of the backup, and how many files it lacks. It blocks its thread.
 pub fn make(attempt: &Attempt, config: &Path) -> Result<(Timestamp, u64), String> {
     let written = async {
-        let written = Wall::Job.around(pin!(write(attempt, config))).await;
+        let written = PanicBoundary::Job.around(pin!(write(attempt, config))).await;
         written.map_err(|Panicked| CommandError::new("a bug has ended it; the log has the cause"))?
     };
     block_on(written).map_err(|failure| failure.text)
@@ -52,18 +52,18 @@ pub fn make(attempt: &Attempt, config: &Path) -> Result<(Timestamp, u64), String
 
 async fn write(attempt: &Attempt, config: &Path) -> Result<(Timestamp, u64), CommandError> {
     let policy = Settings::load_any(config)?.0.outgoing_policy()?.in_background();
-    let id = attempt.service.read_vault::<TeamSettings>().await?.folder_id(&attempt.plan.place);
+    let id = attempt.service.read_metadata::<TeamSettings>().await?.folder_id(&attempt.plan.place);
     let repository = Repository::with_id(&attempt.plan.place, id, &policy)?;
     let settings = serde_json::json!(Portable::of(config)?);
     let save = async |catalog: &Catalog| {
         let saved =
-            attempt.service.change_vault(|backups: &mut Backups| backups.save(attempt.id, catalog, now())).await;
+            attempt.service.change_metadata(|backups: &mut Backups| backups.save(attempt.id, catalog, now())).await;
         saved.map_err(|_| Error::Unsaved)?.then_some(()).ok_or(Error::TakenOver)
     };
 
     let mut writer = Writer::begin(&repository, &attempt.plan.key, attempt.catalog.clone(), save).await?;
     writer.checks_all = attempt.checks_all;
-    let mut source = Source::freeze_within(config, PATIENCE, Act::Backup, false).await?;
+    let mut source = Source::freeze_within(config, TIMEOUT, Act::Backup, false).await?;
     source.operator.policy = policy.into();
 
     let at = now();
@@ -90,9 +90,9 @@ async fn write(attempt: &Attempt, config: &Path) -> Result<(Timestamp, u64), Com
 /// Returns the number of the files that no replica has intact.
 async fn copy(source: &Source, writer: &Writer<'_, impl Save>) -> Result<u64, CommandError> {
     let manifests = copy_store(source, writer).await?;
-    let send = async |(name, pieces): (String, Vec<Piece>)| {
-        let is_whole = writer.reuse(&name).await? || send_part(source, writer, &name, &pieces).await?;
-        let lost_file = if is_whole { None } else { pieces.first().map(|piece| piece.copy.id) };
+    let send = async |(name, chunks): (String, Vec<FileChunk>)| {
+        let is_whole = writer.reuse(&name).await? || send_part(source, writer, &name, &chunks).await?;
+        let lost_file = if is_whole { None } else { chunks.first().map(|chunk| chunk.copy.id) };
         Ok::<_, CommandError>(lost_file)
     };
     let lost = stream::iter(manifests.iter().flat_map(parts_of)).map(send).buffer_unordered(PARTS_AT_ONCE);
@@ -117,16 +117,16 @@ async fn copy_store(source: &Source, writer: &Writer<'_, impl Save>) -> Result<V
     Ok(copied.manifests)
 }
 
-/// Returns false if a piece is lost.
+/// Returns false if a chunk is lost.
 async fn send_part(
     source: &Source,
     writer: &Writer<'_, impl Save>,
     name: &str,
-    pieces: &[Piece],
+    chunks: &[FileChunk],
 ) -> Result<bool, CommandError> {
     let mut part = Vec::new();
-    for piece in pieces {
-        match source.fetch(*piece).await? {
+    for chunk in chunks {
+        match source.fetch(*chunk).await? {
             Fetched::Bytes(bytes) => part.extend(bytes),
             Fetched::Removed => return Ok(true),
             // A lost file must not stop the backup of the messages. The next backup sends this part.
@@ -136,8 +136,8 @@ async fn send_part(
     Ok(writer.add(name, &part).await.map(|()| true)?)
 }
 
-pub async fn request_and_wait(config: &Path, patience: Duration, checks_all: bool) -> Result<(), CommandError> {
-    let operator = &Operator::new(config, patience)?;
+pub async fn request_and_wait(config: &Path, timeout: Duration, checks_all: bool) -> Result<(), CommandError> {
+    let operator = &Operator::new(config, timeout)?;
     let (plan, request) = request(operator, checks_all).await?;
     wait_and_report(operator, &plan, request, checks_all).await
 }
@@ -150,7 +150,7 @@ pub async fn request(operator: &Operator, checks_all: bool) -> Result<(BackupPla
     let service = operator.service();
     let unset =
         || CommandError::new("this team has no place for backups. Choose one with `lockstep set backups ADDRESS`");
-    let plan = service.read_vault::<TeamSettings>().await?.backups.ok_or_else(unset)?;
+    let plan = service.read_metadata::<TeamSettings>().await?.backups.ok_or_else(unset)?;
     let request = |backups: &mut Backups| {
         let number = backups.request();
         if checks_all {
@@ -158,7 +158,7 @@ pub async fn request(operator: &Operator, checks_all: bool) -> Result<(BackupPla
         }
         number
     };
-    Ok((plan, service.change_vault(request).await?))
+    Ok((plan, service.change_metadata(request).await?))
 }
 
 pub async fn wait_and_report(
@@ -183,7 +183,7 @@ pub async fn wait(operator: &Operator, plan: &BackupPlan, request: u64) -> Resul
     let mut busy_at = Instant::now();
     loop {
         sleep(POLL / 4).await;
-        let backups: Backups = operator.service().read_vault().await?;
+        let backups: Backups = operator.service().read_metadata().await?;
         if backups.served >= request
             && let Some(made) = backups.made(plan).last()
         {
@@ -210,7 +210,7 @@ pub async fn wait(operator: &Operator, plan: &BackupPlan, request: u64) -> Resul
                     safe(&trouble.cause)
                 )));
             }
-            None if busy_at.elapsed() > PATIENCE => {
+            None if busy_at.elapsed() > TIMEOUT => {
                 return Err(CommandError::new(
                     "no gateway has begun the backup. It begins when one runs that is no rehearsal",
                 ));

@@ -14,9 +14,9 @@ use lockstep_actors::gateway::{ClusterReport, GatewayHandle};
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{Act, Manifest};
 use lockstep_console::output::complain;
+use lockstep_gateway::maintenance::backups::Backups;
 use lockstep_gateway::service::files::bucket::{BucketChoice, FileBucket, FileKey};
-use lockstep_gateway::upkeep::backups::Backups;
-use lockstep_peer::upkeep::Notice;
+use lockstep_peer::maintenance::Notice;
 use lockstep_protocol::backup::{Copied, CopyFrom, Head, Record};
 use lockstep_protocol::ids::{Address, Hash, Index, Timestamp};
 use lockstep_protocol::storage::scan::Content;
@@ -77,11 +77,11 @@ impl Source {
 
     pub async fn freeze_within(
         config: &Path,
-        patience: Duration,
+        timeout: Duration,
         act: impl Into<Option<Act>>,
         is_last_resort: bool,
     ) -> Result<Self, CommandError> {
-        let operator = Operator::new(config, patience)?;
+        let operator = Operator::new(config, timeout)?;
         let fallback = |cluster: &ClusterReport| if is_last_resort { furthest_node(cluster) } else { None };
         let has_source = |cluster: &ClusterReport| source_of(cluster).or_else(|| fallback(cluster)).is_some();
         let report = async || {
@@ -178,7 +178,7 @@ impl Source {
         if self.is_current {
             self.operator.notify(&self.operator.gateway.cluster().await, &Notice::BackupMade(at)).await;
             // The data nodes may all be replaced one day.
-            let _ = self.operator.service().change_vault(|backups: &mut Backups| backups.last_at = Some(at)).await;
+            let _ = self.operator.service().change_metadata(|backups: &mut Backups| backups.last_at = Some(at)).await;
         }
     }
 

@@ -8,14 +8,14 @@ use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::counted;
 use crate::cli::data::backup::nightly;
 use lockstep_console::output::complain;
-use lockstep_gateway::upkeep::backups::Backups;
-use lockstep_gateway::upkeep::settings::TeamSettings;
+use lockstep_gateway::maintenance::backups::Backups;
+use lockstep_gateway::maintenance::settings::TeamSettings;
 
 /// `None` without a place for backups, which `delete_earlier` reports.
 pub(super) async fn effect(operator: &Operator) -> Result<Option<String>, CommandError> {
     let service = operator.service();
-    let Some(plan) = service.read_vault::<TeamSettings>().await?.backups else { return Ok(None) };
-    let count = counted(service.read_vault::<Backups>().await?.made(&plan).len(), "backup");
+    let Some(plan) = service.read_metadata::<TeamSettings>().await?.backups else { return Ok(None) };
+    let count = counted(service.read_metadata::<Backups>().await?.made(&plan).len(), "backup");
     Ok(Some(format!("this deletes all earlier nightly backups of this cluster for good: {count} at {}", plan.place)))
 }
 
@@ -24,7 +24,7 @@ pub(super) async fn delete_earlier(operator: &Operator) -> Result<(), CommandErr
     complain(format_args!("lockstep: a backup to {} begins, which reads all its parts back", plan.place));
     let kept = nightly::wait(operator, &plan, request).await?;
 
-    let request = operator.service().change_vault(|backups: &mut Backups| backups.drop_before(&kept)).await?;
+    let request = operator.service().change_metadata(|backups: &mut Backups| backups.drop_before(&kept)).await?;
     let request =
         request.ok_or_else(|| CommandError::new("the new backup is damaged or gone. Run this command again"))?;
     complain("lockstep: it is whole. A second backup now deletes the earlier ones, also if you press Ctrl-C");

@@ -7,12 +7,12 @@ use crate::cli::common::terminal::safe;
 use crate::settings::Settings;
 use lockstep_actors::gateway::{ClusterReport, GatewayHandle};
 use lockstep_actors::old_data::{self, OldData, OldKind};
+use lockstep_gateway::maintenance::backups::Backups;
+use lockstep_gateway::maintenance::machines;
+use lockstep_gateway::maintenance::settings::TeamSettings;
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::service::files::bucket::BucketChoice;
-use lockstep_gateway::upkeep::backups::Backups;
-use lockstep_gateway::upkeep::machines;
-use lockstep_gateway::upkeep::settings::TeamSettings;
-use lockstep_repository::{Place, Repository};
+use lockstep_repository::{BackupLocation, Repository};
 use lockstep_setup::folder::Folder;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -92,8 +92,8 @@ pub(super) async fn all(operator: &Operator, config: &Path, are_backups_new: boo
 
 async fn of_team(operator: &Operator, are_backups_new: bool) -> Result<Vec<Leftover>, CommandError> {
     let service = &operator.service();
-    let settings: TeamSettings = service.read_vault().await?;
-    let choice: BucketChoice = service.read_vault().await?;
+    let settings: TeamSettings = service.read_metadata().await?;
+    let choice: BucketChoice = service.read_metadata().await?;
 
     let mut found = in_bucket(service, &choice).await;
     match settings.backups {
@@ -104,7 +104,7 @@ async fn of_team(operator: &Operator, are_backups_new: bool) -> Result<Vec<Lefto
         }
         Some(plan) => found.push(Leftover::new("backups", plan.place, NIGHTLY)),
         None => {
-            let backups: Backups = service.read_vault().await?;
+            let backups: Backups = service.read_metadata().await?;
             found.extend(backups.last_place().map(|place| Leftover::new("backups", place, TURNED_OFF)));
         }
     }
@@ -112,12 +112,16 @@ async fn of_team(operator: &Operator, are_backups_new: bool) -> Result<Vec<Lefto
 }
 
 /// Looks at the place itself. A cluster deletes neither versions nor another series, whose cluster may still run.
-async fn beside_new_backups(operator: &Operator, place: &Place, found: &mut Vec<Leftover>) -> Result<(), CommandError> {
-    let id = operator.service().read_vault::<TeamSettings>().await?.folder_id(place);
+async fn beside_new_backups(
+    operator: &Operator,
+    place: &BackupLocation,
+    found: &mut Vec<Leftover>,
+) -> Result<(), CommandError> {
+    let id = operator.service().read_metadata::<TeamSettings>().await?.folder_id(place);
     let repository = Repository::with_id(place, id, &operator.policy)?;
     repository.require_prepared().await?;
     let all = repository.backups().await?;
-    let backups: Backups = operator.service().read_vault().await?;
+    let backups: Backups = operator.service().read_metadata().await?;
 
     let others = all.iter().filter(|name| !backups.catalog.owns(name));
     for series in BTreeSet::from_iter(others.map(|name| &name.series)) {

@@ -11,9 +11,9 @@ use lockstep_chat::{
     Profile, ReadAccess, ReadAddresses, ReadChannelKey, ReadGroups, ReadImports, ReadWebhooks, Refusal, Restrictions,
     TokenId, TokenKind, TypedRead, UserName,
 };
+use lockstep_gateway::maintenance::file_limits::FileLimits;
 use lockstep_gateway::service::admins::all_profiles;
 use lockstep_gateway::service::{ClientService, operator as as_operator};
-use lockstep_gateway::upkeep::file_limits::FileLimits;
 use lockstep_import::report::Mode;
 use lockstep_protocol::ids::{Index, Timestamp};
 use lockstep_protocol::operation::{Answer, OperationError};
@@ -214,8 +214,8 @@ impl Cluster {
         Ok(operator.service().read_restrictions(Index::default()).await?)
     }
 
-    pub async fn is_closed(&self) -> Result<bool, CommandError> {
-        Ok(self.read(ReadAccess).await?.is_none_or(|access| access.is_closed))
+    pub async fn has_accounts(&self) -> Result<bool, CommandError> {
+        Ok(self.read(ReadAccess).await?.is_none_or(|access| access.has_accounts))
     }
 
     pub async fn profiles(&self) -> Result<Vec<Profile>, CommandError> {

@@ -78,7 +78,7 @@ pub struct Planner<'a> {
     empty: BTreeSet<ChannelName>,
     names: Names,
     restrictions: Arc<Restrictions>,
-    is_closed: bool,
+    has_accounts: bool,
     as_of: Timestamp,
     /// Stands in for the time of an archive that was imported before cluster version 10.
     earlier_as_of: Timestamp,
@@ -114,7 +114,7 @@ impl<'a> Planner<'a> {
         let earlier_as_of = Timestamp(own.filter_map(|link| link.newest).max().unwrap_or_default().0.saturating_sub(1));
         let used = all.iter().map(|link| &link.channel).chain(chosen.values()).cloned().collect();
         let names = Names::default();
-        let is_closed = cluster.is_closed().await?;
+        let has_accounts = cluster.has_accounts().await?;
         Ok(Self {
             cluster,
             report,
@@ -124,7 +124,7 @@ impl<'a> Planner<'a> {
             empty: BTreeSet::new(),
             names,
             restrictions: cluster.restrictions().await?,
-            is_closed,
+            has_accounts,
             as_of,
             earlier_as_of,
             losses: Vec::new(),
@@ -144,7 +144,7 @@ impl<'a> Planner<'a> {
     pub async fn plan(&mut self, source: &Source) -> Result<Option<Target>, CommandError> {
         let links = self.links.get(&source.origin.source).cloned().unwrap_or_default();
         let current = links.iter().copied().find(|link| link.is_current);
-        if source.kind != Kind::Public && !self.is_closed {
+        if source.kind != Kind::Public && !self.has_accounts {
             self.report.lose(&format!("conversation that is left out: {}", Refusal::ClusterOpen), &source.name);
             if let Some(ImportLink { channel, .. }) = current {
                 let program = self.report.program;

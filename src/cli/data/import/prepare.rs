@@ -158,7 +158,7 @@ async fn accounts(cluster: &Cluster) -> Result<Directory, CommandError> {
     let profiles = cluster.profiles().await?;
     let mut directory = Directory::default();
     let guests = profiles.iter().filter(|profile| profile.attributes.reach == Some(Reach::Guest));
-    directory.guests = cluster.is_closed().await?.then(|| guests.map(|guest| guest.account.user.clone()).collect());
+    directory.guests = cluster.has_accounts().await?.then(|| guests.map(|guest| guest.account.user.clone()).collect());
     let users = Vec::from_iter(profiles.iter().map(|profile| profile.account.user.clone()));
     directory.addresses = cluster.addresses(&users).await?;
 

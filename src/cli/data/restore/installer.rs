@@ -6,12 +6,14 @@ use lockstep_actors::engine::{Engine, FaultPlan};
 use lockstep_actors::wall_clock;
 use lockstep_chat::files::stored;
 use lockstep_chat::restoring::{AccessRecord, RestoredStore};
-use lockstep_chat::{Action, ChannelName, Manifest, Packed, Proof, ReadVault, SealFile, UserName, WriteVault, export};
+use lockstep_chat::{
+    Action, ChannelName, Manifest, Packed, Proof, ReadMetadata, SealFile, UserName, WriteMetadata, export,
+};
 use lockstep_console::output::complain;
 use lockstep_gateway::headers::fresh_key;
+use lockstep_gateway::maintenance::backups::Backups;
 use lockstep_gateway::service::files::bucket::BucketChoice;
-use lockstep_gateway::service::vault::Vaulted;
-use lockstep_gateway::upkeep::backups::Backups;
+use lockstep_gateway::service::metadata::ClusterMetadata;
 use lockstep_protocol::backup::Record;
 use lockstep_protocol::ids::{Hash, Incarnation, Index, TIMESTAMP_MAX, Timestamp, Voter, WriteId};
 use lockstep_protocol::log::{Batch, Entry};
@@ -26,9 +28,9 @@ use std::path::Path;
 /// The manifest of the largest file has 64 KiB.
 const SEALS_PER_ENTRY: usize = 32;
 
-/// Reads a record of the vault from the store of a stopped node. Also returns when it was written.
-pub fn read_vault<T: Vaulted>(tables: &dyn ReadKv) -> Result<Option<(T, Timestamp)>, CommandError> {
-    let read = export::read(tables, &ReadVault { name: T::NAME })?;
+/// Reads a record of the cluster metadata from the store of a stopped node. Also returns when it was written.
+pub fn read_metadata<T: ClusterMetadata>(tables: &dyn ReadKv) -> Result<Option<(T, Timestamp)>, CommandError> {
+    let read = export::read(tables, &ReadMetadata { name: T::NAME })?;
     let Ok(Some(record)) = read else { return Ok(None) };
     let content = serde_json::from_slice(&record.content.0)
         .map_err(|_| CommandError::new("a later release has written this data"))?;
@@ -72,11 +74,11 @@ impl Installer {
         match record {
             Record::Pairs(pairs) => self.write(|write| StorageRequest::InstallChunk { write, pairs: pairs.to_vec() }),
             Record::Entries(entries) => self.write(|write| StorageRequest::WriteCommitted { write, entries }),
-            Record::Piece(piece, bytes, is_last) => {
+            Record::Piece(chunk, bytes, is_last) => {
                 let files = &self.storage.kv_mut().files;
-                let written = files.write(piece.copy.id, piece.number, &bytes.0);
+                let written = files.write(chunk.copy.id, chunk.number, &bytes.0);
                 written
-                    .and_then(|()| if is_last { files.rename_draft(&piece.copy) } else { Ok(()) })
+                    .and_then(|()| if is_last { files.rename_draft(&chunk.copy) } else { Ok(()) })
                     .map_err(files_failed)
             }
             Record::Head(_) | Record::End(_) => Ok(()),
@@ -129,8 +131,8 @@ impl Installer {
         }
 
         self.storage.kv_mut().write(writes)?;
-        let (backups, written_at) = read_vault::<Backups>(self.kv())?.unzip();
-        self.write_vault(&backups.unwrap_or_default(), written_at)
+        let (backups, written_at) = read_metadata::<Backups>(self.kv())?.unzip();
+        self.write_metadata(&backups.unwrap_or_default(), written_at)
     }
 
     /// A removed name cannot return. A rehearsal takes no former name, because it would call that name's former address.
@@ -200,15 +202,18 @@ impl Installer {
         self.append(Batch::Operations { operations, keys_at: state.keys_at, expire_keys_before: Timestamp(0) })
     }
 
-    /// Changes a record of the vault, if the backup has it.
-    pub(super) fn change_vault<T: Vaulted>(&mut self, change: impl FnOnce(T) -> T) -> Result<(), CommandError> {
-        let Some((old, written_at)) = read_vault::<T>(self.storage.kv_mut())? else { return Ok(()) };
-        self.write_vault(&change(old), Some(written_at))
+    /// Changes a record of the cluster metadata, if the backup has it.
+    pub(super) fn change_metadata<T: ClusterMetadata>(
+        &mut self,
+        change: impl FnOnce(T) -> T,
+    ) -> Result<(), CommandError> {
+        let Some((old, written_at)) = read_metadata::<T>(self.storage.kv_mut())? else { return Ok(()) };
+        self.write_metadata(&change(old), Some(written_at))
     }
 
-    fn write_vault<T: Vaulted>(&mut self, new: &T, replaces: Option<Timestamp>) -> Result<(), CommandError> {
+    fn write_metadata<T: ClusterMetadata>(&mut self, new: &T, replaces: Option<Timestamp>) -> Result<(), CommandError> {
         let content = Packed(serde_json::json!(new).to_string().into_bytes());
-        self.operate(WriteVault { name: T::NAME, replaces, content }.into())
+        self.operate(WriteMetadata { name: T::NAME, replaces, content }.into())
     }
 
     /// The objects in the bucket belong to the former cluster, which may delete them. So the files move there anew.
@@ -231,7 +236,7 @@ impl Installer {
 
         let series = u64::from_le_bytes(lockstep_setup::random()?);
         let mut former = None;
-        self.change_vault(|choice: BucketChoice| {
+        self.change_metadata(|choice: BucketChoice| {
             former = choice.settings.as_ref().map(|settings| format!("{}/{}", settings.address, choice.folder()));
             BucketChoice { series, trouble: None, ..choice }
         })?;

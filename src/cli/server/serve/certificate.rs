@@ -50,10 +50,10 @@ async fn exchange(
 
     if !folder.has_copies(files) {
         let publish = |all: &mut Certificates| all.given.publish(&settings.gateway.name, &own, now_s());
-        return Ok(service.change_vault(publish).await?);
+        return Ok(service.change_metadata(publish).await?);
     }
 
-    let all = service.read_vault::<Certificates>().await?;
+    let all = service.read_metadata::<Certificates>().await?;
     let fits = |new: &Given| can_replace(settings, &own.chain, &new.chain);
     if let Some(new) = all.given.successor(&own, now_s(), fits) {
         folder.renew_copies(&new.chain, &new.key)?;

@@ -6,12 +6,12 @@ use crate::cli::common::operator::Operator;
 use crate::cli::data::backup::{self, FileBackup};
 use crate::settings::{BackupSettings, Settings};
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::Trouble;
+use lockstep_chat::LastError;
+use lockstep_gateway::maintenance::chores::{self, BACKUP};
+use lockstep_gateway::maintenance::contacts::Contacts;
+use lockstep_gateway::maintenance::findings::ROUND;
+use lockstep_gateway::maintenance::problems::{self, Kind};
 use lockstep_gateway::service::ClientService;
-use lockstep_gateway::upkeep::chores::{self, BACKUP};
-use lockstep_gateway::upkeep::contacts::Contacts;
-use lockstep_gateway::upkeep::findings::ROUND;
-use lockstep_gateway::upkeep::problems::{self, Kind};
 use lockstep_jobs::problems::outage::Outage;
 use lockstep_outgoing::mail::Mailer;
 use lockstep_protocol::ids::ClusterId;
@@ -26,7 +26,7 @@ const BACKUP_POLL: Duration = Duration::from_secs(5);
 const BACKUP_RETRY: Duration = Duration::from_secs(600);
 
 /// Without a quorum the gateway does not start, so it cannot mail the admins itself. `started` closes when it starts.
-pub(super) async fn tell_of_long_wait(
+pub(super) async fn report_long_wait(
     folder: Folder,
     settings: Settings,
     service: ClientService,
@@ -65,7 +65,7 @@ pub(super) async fn back_up_nightly(folder: &Folder, settings: &Settings, operat
         std::thread::spawn(move || nightly.run(&tell));
     }
     let process = super::process_name(settings);
-    let trouble = |cause| Trouble { at: now(), host: settings.backup.dir.display().to_string(), cause };
+    let trouble = |cause| LastError { at: now(), host: settings.backup.dir.display().to_string(), cause };
     while results.changed().await.is_ok() {
         let result = results.borrow_and_update().clone().map(|result| result.map_err(trouble));
         while chores::report(&operator.service(), BACKUP, &process, result.clone()).await.is_err() {

@@ -141,7 +141,7 @@ pub fn join_code(JoinCode { end, config, json }: &JoinCode) -> Result<ExitCode, 
     let folder = Folder(file.with_file_name("."));
     let code = block_on(async {
         let operator = Operator::new(&file, TIMEOUT)?;
-        operator.is_closed().await?; // Explains a cluster that does not serve.
+        operator.has_accounts().await?; // Explains a cluster that does not serve.
         Ok::<_, CommandError>(lockstep_setup::join::make_code(&folder, &settings, &operator.service()).await?)
     })?;
     if settings.node.listen.ip().is_loopback() {

@@ -90,7 +90,7 @@ mod tests {
                 certificates: Vec::new(),
                 speaks: OLDEST_SERVED,
                 cluster_version: *version,
-                upkeep: None,
+                maintenance: None,
             };
             NodeAnswer { address: peer(id).address, voter: Some(peer(id).voter), report: Ok(report) }
         };

@@ -96,7 +96,7 @@ impl Parts {
         // A proxy tries the next machine only if this one refuses its connection.
         let has_waiting_page = folder.is_founded() && settings.gateway.forwarding_proxies.is_empty();
         let (has_started, started) = oneshot::channel::<()>();
-        actix_rt::spawn(chores::tell_of_long_wait(folder.clone(), settings.clone(), operator.service(), started));
+        actix_rt::spawn(chores::report_long_wait(folder.clone(), settings.clone(), operator.service(), started));
         wait_for_cluster(&operator, if has_waiting_page { plan.as_ref() } else { None }).await?;
         drop(has_started);
         folder.mark_founded()?;
@@ -192,7 +192,7 @@ async fn wait_for_cluster(operator: &Operator, plan: Option<&GatewayPlan>) -> Re
 }
 
 async fn close(operator: &Operator) -> Result<(), CommandError> {
-    if !operator.is_closed().await? {
+    if !operator.has_accounts().await? {
         operator.write(CloseCluster {}).await?;
     }
     Ok(())

@@ -1,6 +1,6 @@
 //! `lockstep service restart`: restarts this machine's server when the others can do without it.
 //!
-//! All machines may ask at one moment, as in an update of the package. So a machine claims its turn in the vault, and
+//! All machines may ask at one moment, as in an update of the package. So a machine claims its turn in the cluster metadata, and
 //! keeps it until it serves again. No promise of the protocol depends on a turn: an overlap only pauses the chat.
 //!
 //! A cluster whose version this program does not serve has no turns (`old_cluster.rs`).
@@ -20,8 +20,8 @@ use lockstep_actors::gateway::{ClusterReport, GatewayHandle};
 use lockstep_api::v1::cluster::state_json::ClusterJson;
 use lockstep_console::output::{complain, say};
 use lockstep_console::typed_path;
-use lockstep_gateway::upkeep::chores::{self, Chores, RESTART};
-use lockstep_gateway::upkeep::machines::live_gateways;
+use lockstep_gateway::maintenance::chores::{self, Chores, RESTART};
+use lockstep_gateway::maintenance::machines::live_gateways;
 use lockstep_protocol::ids::NodeId;
 use lockstep_protocol::operator::WAITS_FOR_SHUTDOWN;
 use lockstep_protocol::outlook::MachineTolerance;
@@ -45,8 +45,8 @@ pub struct Arguments {
     #[arg(long, value_parser = typed_path())]
     dir: Option<PathBuf>,
     /// How long to wait for this machine's turn, and then for its return
-    #[arg(long, value_name = "SECONDS", default_value_t = 600)]
-    patience: u64,
+    #[arg(long = "patience", value_name = "SECONDS", default_value_t = 600)]
+    timeout: u64,
     /// The command that restarts the server
     #[arg(last = true, default_values = ["systemctl", "restart", super::service::UNIT])]
     command: Vec<String>,
@@ -75,15 +75,15 @@ enum Exit {
     Drain,
 }
 
-pub fn run(Arguments { dir, patience, command }: &Arguments) -> Result<ExitCode, CommandError> {
+pub fn run(Arguments { dir, timeout, command }: &Arguments) -> Result<ExitCode, CommandError> {
     let file = dir.clone().map_or_else(Folder::usual, Folder).settings();
     let settings = &Settings::load_any(&file)?.0;
-    let patience = Duration::from_secs(*patience);
+    let timeout = Duration::from_secs(*timeout);
     let (program, arguments) = command.split_first().ok_or_else(|| CommandError::usage("name a command after --"))?;
 
     let serves = block_on(async {
         let operator = Operator::new(&file, 3 * TIMEOUT)?;
-        let restart = Restart { operator: &operator, settings, process: super::process_name(settings), patience };
+        let restart = Restart { operator: &operator, settings, process: super::process_name(settings), timeout };
 
         let result = restart.in_turn(|| execute(program, arguments)).await;
         if !matches!(result, Ok(false)) {
@@ -102,7 +102,7 @@ struct Restart<'a> {
     operator: &'a Operator,
     settings: &'a Settings,
     process: String,
-    patience: Duration,
+    timeout: Duration,
 }
 
 impl Restart<'_> {
@@ -123,7 +123,7 @@ impl Restart<'_> {
         restarted?;
 
         let serving = unless_old(self.operator, self.settings, wait_until_serving(self.operator, self.settings));
-        let returned = timeout(self.patience, serving).await;
+        let returned = timeout(self.timeout, serving).await;
         let late = |_| CommandError::new("the server is restarted, but has not joined yet. See `lockstep status`");
         Ok(returned.map_err(late)??.is_some())
     }
@@ -143,7 +143,7 @@ impl Restart<'_> {
             };
 
             let cause = safe(&obstacle.to_string());
-            if begun.elapsed() >= self.patience {
+            if begun.elapsed() >= self.timeout {
                 return Err(CommandError::new(format!(
                     "the server was not restarted, because {cause}. When `lockstep status` says `healthy`, run \
                      `sudo lockstep service restart`. `sudo systemctl restart lockstep` does not wait"
@@ -165,7 +165,7 @@ impl Restart<'_> {
         judge(&report, self.settings)?;
 
         let claim = |chores: &mut Chores| chores.claim_restart(&self.process, abandoned);
-        let claimed = self.operator.service().change_vault(claim).await;
+        let claimed = self.operator.service().change_metadata(claim).await;
         let unstored = |cause: CommandError| Obstacle::Unstored(cause.to_string());
         claimed.map_err(|failure| unstored(failure.into()))?.map_err(Obstacle::TurnOf)?;
 

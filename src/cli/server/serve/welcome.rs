@@ -83,7 +83,7 @@ impl Welcome {
         let service = operator.service();
         let begun = Instant::now();
         let cause = loop {
-            match service.read_vault::<Certificates>().await.unwrap_or_default().verdict(wanted, self.started_at_s) {
+            match service.read_metadata::<Certificates>().await.unwrap_or_default().verdict(wanted, self.started_at_s) {
                 Some(Ok(())) => return Ok(()),
                 Some(Err(cause)) => break cause,
                 None if begun.elapsed() > CERTIFICATE_WAIT => break "the order is not finished".to_owned(),
@@ -185,7 +185,7 @@ async fn wait_for_parts(operator: &Operator, settings: &Settings) -> Result<usiz
     let probation = |report: &ClusterReport| probation_of(&json!(ClusterJson::from(report)), settings.node.id);
     let mut has_told_of_probation = false;
     loop {
-        operator.is_closed().await?; // Explains a cluster that does not serve.
+        operator.has_accounts().await?; // Explains a cluster that does not serve.
         let is_news = |report: &_| copies(report).is_some() || (!has_told_of_probation && probation(report).is_some());
         let report = operator.report_when(is_news).await;
         if let Some(copies) = copies(&report) {

@@ -15,7 +15,7 @@ use std::net::TcpStream;
 const MIB: usize = 1 << 20;
 const MESSAGES: &str = "/v1/channels/general/messages";
 
-/// A closed cluster, and the cookies of ada and eve.
+/// A cluster with accounts, and the cookies of ada and eve.
 fn closed() -> (Cluster, String, String) {
     let cluster = Cluster::ready(SMALL);
     create_channel(&cluster, "general");

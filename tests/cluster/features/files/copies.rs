@@ -18,7 +18,7 @@ fn a_copy_has_the_readers_of_its_own_message_and_outlasts_its_source() {
 
     let opened = ada.does("POST", "/v1/conversations", &json!({ "title": "hush", "members": [] }));
     let private = text(&opened["channel"]["name"]);
-    let content = noise(2 * lockstep_chat::PIECE_BYTES as usize + 7);
+    let content = noise(2 * lockstep_chat::FILE_CHUNK_BYTES as usize + 7);
     let uploads = format!("/v1/channels/{private}/files?name=plan.txt");
     let source = text(&send(Request::text(&uploads, &content)).json["file"]["id"]);
     assert_eq!(send(Request::new("PUT", &format!("/v1/files/{source}/thumbnail")).spelt(GIF.to_owned())).status, 200);

@@ -10,7 +10,7 @@ use crate::support::peer_port::as_operator;
 use crate::support::phone::Phone;
 use crate::support::ring_service::RingService;
 use lockstep_chat::{AlertTask, ReadAlertTimers};
-use lockstep_gateway::upkeep::findings::CALM;
+use lockstep_gateway::maintenance::findings::CALM;
 use serde_json::{Value, json};
 
 fn heartbeat_due_at(team: &OnCall) -> Option<u64> {

@@ -4,7 +4,7 @@ mod again;
 mod export;
 mod forms;
 mod headers;
-mod walls;
+mod team_boundaries;
 
 use super::{Team, text};
 use crate::support::http::Request;

@@ -1,6 +1,6 @@
 //! Runs a test inside `network.sh`, and starts servers and the authority there.
 
-use crate::support::gate::{self, Turn, eventually};
+use crate::support::gate::{self, Permit, eventually};
 use crate::support::process::{Helper, Release};
 use crate::support::site::Ended;
 use serde_json::json;
@@ -17,7 +17,7 @@ pub fn isolated(test: fn()) {
 }
 
 /// Starts the calling test again inside the namespaces, where it runs `test`.
-pub fn isolated_with(turn: fn() -> Turn, test: fn()) {
+pub fn isolated_with(turn: fn() -> Permit, test: fn()) {
     if std::env::var_os("LOCKSTEP_TEST_INSIDE").is_some() {
         return test();
     }

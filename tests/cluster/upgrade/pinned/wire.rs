@@ -6,9 +6,9 @@
 use super::read;
 use super::variants::{Seen, see};
 use lockstep_actors::files::{FileAnswer, FileRequest};
-use lockstep_actors::gateway::{BatchReplies, Leading, NodeReport, RequestBatch, SignalPage, Upkeep};
+use lockstep_actors::gateway::{BatchReplies, Leading, Maintenance, NodeReport, RequestBatch, SignalPage};
 use lockstep_peer::files::repair::FileCheck;
-use lockstep_peer::upkeep::Notice;
+use lockstep_peer::maintenance::Notice;
 use lockstep_protocol::backup::{Copied, CopyFrom, Record};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Consumer, Feed};
@@ -121,8 +121,8 @@ pub fn keeps_its_fields(release: u8, name: &str, again: fn(&str, &str) -> Value)
 }
 
 #[test]
-fn section_11_the_upkeep_of_the_previous_release_is_written_with_the_same_fields() {
-    keeps_its_fields(PREVIOUS, "upkeep.txt", |_, body| again::<Upkeep>(body));
+fn section_11_the_maintenance_of_the_previous_release_is_written_with_the_same_fields() {
+    keeps_its_fields(PREVIOUS, "upkeep.txt", |_, body| again::<Maintenance>(body));
     keeps_its_fields(PREVIOUS, "inherited/upkeep.txt", |_, body| again::<Notice>(body));
 }
 

@@ -1,10 +1,10 @@
 //! The endpoints that set on-call teams up. A request names a team by its group.
 
-mod news;
 mod shifts;
 mod sources;
 mod teams;
 pub(crate) mod test_alert;
+mod updates;
 
 use crate::shifts::named;
 use lockstep_chat::{ReadOnCallTeams, TeamView, UserName};

@@ -1,6 +1,6 @@
 //! Lists, adds, changes and removes on-call teams.
 
-use super::{find_team, news, team_to_change};
+use super::{find_team, team_to_change, updates};
 use crate::proposals::team_now;
 use crate::shifts::{OnCallTeamJson, PolicyJson, RotationJson, default_rotation, named};
 use actix_web::http::{Method, StatusCode};
@@ -72,7 +72,7 @@ pub(super) async fn change_team(
     let done = context.write(ChangeOnCallTeam { team: before.team.id, change: Box::new(change) }).await?;
     let after = read(context, before.team.id).await?;
 
-    news::tell(context, &before, &after, done.at).await;
+    updates::notify(context, &before, &after, done.at).await;
     Ok(OnCallTeamJson::of(&after, team_now(context.api)))
 }
 
@@ -190,7 +190,7 @@ impl Endpoint for Add {
         let added = read(context, id).await?;
         let mut empty = added.clone();
         empty.team.rotation.people.clear();
-        news::tell(context, &empty, &added, id.0).await;
+        updates::notify(context, &empty, &added, id.0).await;
         Reply::of(&OnCallTeamJson::of(&added, now))
     }
 }

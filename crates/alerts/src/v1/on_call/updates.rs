@@ -23,7 +23,7 @@ const AHEAD_US: u64 = 366 * DAY_US;
 const WAIT_MAX: Duration = Duration::from_secs(5);
 
 #[derive(Clone, Copy)]
-enum News {
+enum ShiftUpdate {
     Rotation {
         is_in: bool,
     },
@@ -34,18 +34,18 @@ enum News {
     },
 }
 
-/// The news for each person whose place or coming shifts differ. Only the first gain and loss are named.
-fn differences(before: &OnCallTeam, after: &OnCallTeam, now: Timestamp) -> BTreeMap<UserName, Vec<News>> {
+/// The updates for each person whose place or coming shifts differ. Only the first gain and loss are named.
+fn differences(before: &OnCallTeam, after: &OnCallTeam, now: Timestamp) -> BTreeMap<UserName, Vec<ShiftUpdate>> {
     let end = Timestamp(now.0.saturating_add(AHEAD_US));
     let both = shifts(before, now, end).into_iter().chain(shifts(after, now, end));
     let mut handovers = Vec::from_iter(both.map(|shift| shift.from.max(now)));
     handovers.sort();
     handovers.dedup();
 
-    let mut news: BTreeMap<UserName, Vec<News>> = BTreeMap::new();
+    let mut updates: BTreeMap<UserName, Vec<ShiftUpdate>> = BTreeMap::new();
     for (team, other, is_in) in [(after, before, true), (before, after, false)] {
         for user in team.rotation.people.iter().filter(|user| !other.rotation.people.contains(user)) {
-            news.insert(user.clone(), vec![News::Rotation { is_in }]);
+            updates.insert(user.clone(), vec![ShiftUpdate::Rotation { is_in }]);
         }
     }
 
@@ -58,19 +58,19 @@ fn differences(before: &OnCallTeam, after: &OnCallTeam, now: Timestamp) -> BTree
         }
 
         for (user, at) in first {
-            news.entry(user).or_default().push(News::Shift { is_gained, start: (at != now).then_some(at) });
+            updates.entry(user).or_default().push(ShiftUpdate::Shift { is_gained, start: (at != now).then_some(at) });
         }
     }
-    news
+    updates
 }
 
-fn sentence(language: &Language, news: News) -> String {
-    match news {
-        News::Rotation { is_in: true } => language.text("You are now in the rotation.", &[]),
-        News::Rotation { is_in: false } => language.text("You are no longer in the rotation.", &[]),
-        News::Shift { is_gained: true, start: None } => language.text("You are on call now.", &[]),
-        News::Shift { is_gained: false, start: None } => language.text("You are no longer on call.", &[]),
-        News::Shift { is_gained, start: Some(at) } => {
+fn sentence(language: &Language, updates: ShiftUpdate) -> String {
+    match updates {
+        ShiftUpdate::Rotation { is_in: true } => language.text("You are now in the rotation.", &[]),
+        ShiftUpdate::Rotation { is_in: false } => language.text("You are no longer in the rotation.", &[]),
+        ShiftUpdate::Shift { is_gained: true, start: None } => language.text("You are on call now.", &[]),
+        ShiftUpdate::Shift { is_gained: false, start: None } => language.text("You are no longer on call.", &[]),
+        ShiftUpdate::Shift { is_gained, start: Some(at) } => {
             let time = format!("{:.16} UTC", Instant(at).to_string().replace('T', " "));
             let values = [("time", time.as_str())];
             if is_gained {
@@ -82,13 +82,13 @@ fn sentence(language: &Language, news: News) -> String {
     }
 }
 
-fn words(language: &Language, author: &UserName, team: &str, news: &[News], url: &str) -> String {
+fn words(language: &Language, author: &UserName, team: &str, updates: &[ShiftUpdate], url: &str) -> String {
     let name = format!("<@{author}>");
     let link = format!("{url}/alerts/teams");
     let values = [("name", name.as_str()), ("team", team), ("link", link.as_str())];
 
     let mut all = vec![language.text("{name} changed your shifts in the on-call team {team}.", &values)];
-    all.extend(news.iter().map(|one| sentence(language, *one)));
+    all.extend(updates.iter().map(|one| sentence(language, *one)));
     all.push(language.text("See the schedule: {link}", &values));
     all.join(" ")
 }
@@ -98,7 +98,7 @@ async fn post(
     user: &UserName,
     changed_at: Timestamp,
     team: &str,
-    news: &[News],
+    updates: &[ShiftUpdate],
 ) -> Result<(), ApiError> {
     let author = context.me()?;
     if author == *user {
@@ -106,18 +106,18 @@ async fn post(
     }
 
     let language = language_of(context.api, user).await;
-    let text = Text::new(&words(language, &author, team, news, &context.api.url))?;
-    Ok(context.api.service.tell_once(user, &format!("shifts-{changed_at}"), text).await?)
+    let text = Text::new(&words(language, &author, team, updates, &context.api.url))?;
+    Ok(context.api.service.notify_once(user, &format!("shifts-{changed_at}"), text).await?)
 }
 
 /// The change is stored already, so a failure is only logged. A person without access to the team learns nothing.
-pub(super) async fn tell(context: &Context<'_>, before: &TeamView, after: &TeamView, changed_at: Timestamp) {
-    let mut news = differences(&before.team, &after.team, team_now(context.api));
-    news.retain(|user, _| before.people.iter().chain(&after.people).any(|one| one.user == *user && one.can_ring));
+pub(super) async fn notify(context: &Context<'_>, before: &TeamView, after: &TeamView, changed_at: Timestamp) {
+    let mut updates = differences(&before.team, &after.team, team_now(context.api));
+    updates.retain(|user, _| before.people.iter().chain(&after.people).any(|one| one.user == *user && one.can_ring));
 
     let team = literal(after.handle.as_str());
     let posts = async {
-        for (user, own) in &news {
+        for (user, own) in &updates {
             if let Err(error) = post(context, user, changed_at, &team, own).await {
                 log::warn!("on call: a person is not told of a changed shift: {}", error.detail());
             }

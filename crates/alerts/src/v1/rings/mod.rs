@@ -100,7 +100,7 @@ async fn own_rings(context: &Context<'_>) -> Result<AlertRingsJson, ApiError> {
     if let (Some(newest), Some(_)) = (alerts.next(), alerts.next()) {
         let token = RingToken::new(&context.me()?, newest, Target { way: RingWay::Page, device: None });
         let setup = context.api.service.read_as_operator(ReadOnCallSetup).await?;
-        all = Some(RingToken { is_for_all: true, ..token }.seal(&setup));
+        all = Some(RingToken { is_for_all: true, ..token }.encrypt(&setup));
     }
     Ok(AlertRingsJson {
         rings: found.ringing.iter().take(SHOWN_MAX).map(json).collect(),

@@ -32,16 +32,16 @@ impl BacklogJson {
 
     fn of(report: &NodeReport) -> Option<Self> {
         let NodeId(node) = report.me.voter.node()?;
-        let upkeep = report.upkeep.as_ref()?;
-        let backlog = upkeep.backlog.as_ref()?;
+        let maintenance = report.maintenance.as_ref()?;
+        let backlog = maintenance.backlog.as_ref()?;
         let json = Self {
             node,
             lacking_files: backlog.lacking_files,
             lost_files: backlog.lost_files,
             lost_ids: backlog.lost_ids.iter().map(ToString::to_string).collect(),
             must_erase: backlog.must_erase(),
-            erase_failure: upkeep.erase_failure.as_ref().map(|failure| failure.reason.clone()),
-            file_failure: upkeep.file_failure.clone(),
+            erase_failure: maintenance.erase_failure.as_ref().map(|failure| failure.reason.clone()),
+            file_failure: maintenance.file_failure.clone(),
         };
         let has_failed = json.erase_failure.is_some() || json.file_failure.is_some();
         (json.lacking_files + json.lost_files > 0 || json.must_erase || has_failed).then_some(json)

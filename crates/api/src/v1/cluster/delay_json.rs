@@ -2,7 +2,7 @@
 
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_gateway::json::instant;
-use lockstep_gateway::upkeep::problems::slowness_remedy;
+use lockstep_gateway::maintenance::problems::slowness_remedy;
 use lockstep_protocol::delay::{NodeDelays, Part, Slowness, Stall};
 use serde::Serialize;
 use std::cmp::Reverse;

@@ -1,7 +1,7 @@
 //! The JSON of a node's disk, and the warning about disks that fill up.
 
 use lockstep_actors::gateway::{ClusterReport, DiskKinds, NodeReport};
-use lockstep_gateway::upkeep::problems::{self, Problem};
+use lockstep_gateway::maintenance::problems::{self, Problem};
 use serde::Serialize;
 use utoipa::ToSchema;
 

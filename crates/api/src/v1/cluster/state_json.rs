@@ -8,7 +8,7 @@ use super::disk_json::{DiskJson, DiskProblemJson};
 use lockstep_actors::gateway::{ClusterReport, GatewaySeen, MissingGateway, NodeAnswer, NodeReport};
 use lockstep_actors::wall_clock::now;
 use lockstep_gateway::json::instant;
-use lockstep_gateway::upkeep::problems::{self, Problem};
+use lockstep_gateway::maintenance::problems::{self, Problem};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::ids::{Timestamp, Voter};
 use lockstep_protocol::member::{Member, Members};
@@ -79,7 +79,7 @@ impl<'a> From<&'a ClusterReport> for ClusterJson<'a> {
             missing_gateways: report.missing_gateways().into_iter().map(MissingGatewayJson::from).collect(),
             certificates: certificates(report),
             tls_optional: tls_optional(report),
-            last_backup_at: reports().filter_map(|report| report.upkeep.as_ref()?.backup_at).max().map(instant),
+            last_backup_at: reports().filter_map(|report| report.maintenance.as_ref()?.backup_at).max().map(instant),
             sync: primary.and_then(|primary| SyncJson::new(&primary.status)),
             outlook: view.map(|view| OutlookJson::new(report, view)),
             changes: reporter
@@ -181,9 +181,9 @@ fn certificates(report: &ClusterReport) -> Vec<CertificateJson<'_>> {
 
 fn tls_optional(report: &ClusterReport) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
-    for (me, upkeep) in report.reports().filter_map(|report| Some((&report.me, report.upkeep.as_ref()?))) {
-        names.extend(upkeep.is_tls_optional.then(|| me.voter.process_name()));
-        let gateways = upkeep.gateways.iter().filter(|gateway| gateway.is_tls_optional && !gateway.is_overdue);
+    for (me, maintenance) in report.reports().filter_map(|report| Some((&report.me, report.maintenance.as_ref()?))) {
+        names.extend(maintenance.is_tls_optional.then(|| me.voter.process_name()));
+        let gateways = maintenance.gateways.iter().filter(|gateway| gateway.is_tls_optional && !gateway.is_overdue);
         names.extend(gateways.map(|gateway| gateway.name.clone()));
     }
     names

@@ -8,7 +8,7 @@ mod threads;
 
 pub(super) use summary::InboxSummary;
 
-use super::paging::Place;
+use super::paging::CursorState;
 use actix_web::http::Method;
 use lockstep_chat::{Annotated, Invalid, Mark, MessagePage, ReadInbox, ReadMarked, ReadMentions, ReadReacted, Reason};
 use lockstep_gateway::endpoint::parameters::Value;
@@ -57,14 +57,14 @@ pub enum OwnList {
 
 impl OwnList {
     fn before(self, cursor: &Cursor) -> Result<Option<Timestamp>, Invalid> {
-        cursor.decode(|text| match Place::decode(text)? {
-            Place::Own { list, before } if list == self => Some(before),
+        cursor.decode(|text| match CursorState::decode(text)? {
+            CursorState::Own { list, before } if list == self => Some(before),
             _ => None,
         })
     }
 
     fn cursor(self, before: Option<Timestamp>) -> Option<String> {
-        Place::Own { list: self, before: before? }.encode()
+        CursorState::Own { list: self, before: before? }.encode()
     }
 }
 

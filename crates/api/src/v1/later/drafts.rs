@@ -1,8 +1,8 @@
 //! Lists and saves the caller's drafts.
 
-use crate::v1::paging::Place;
+use crate::v1::paging::CursorState;
 use actix_web::http::Method;
-use lockstep_chat::{ChannelName, Draft, DraftPage, DraftPlace, ReadDrafts, SaveDraft, Text};
+use lockstep_chat::{ChannelName, Draft, DraftLocation, DraftPage, ReadDrafts, SaveDraft, Text};
 use lockstep_gateway::endpoint::values::Cursor;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Route, Spec, parameters};
 use lockstep_gateway::error::Code;
@@ -63,7 +63,7 @@ pub(in crate::v1) struct DraftList<'a> {
 impl<'a> From<&'a DraftPage> for DraftList<'a> {
     fn from(DraftPage { drafts, has_more }: &'a DraftPage) -> Self {
         let last = if *has_more { drafts.last() } else { None };
-        let next = last.and_then(|last| Place::Drafts { after: last.place.clone() }.encode());
+        let next = last.and_then(|last| CursorState::Drafts { after: last.place.clone() }.encode());
         Self { drafts: drafts.iter().map(DraftJson::from).collect(), next, has_more: *has_more }
     }
 }
@@ -74,7 +74,9 @@ impl Endpoint for List {
     type Answer<'a> = DraftList<'a>;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        let decode = |text: &str| if let Place::Drafts { after } = Place::decode(text)? { Some(after) } else { None };
+        let decode = |text: &str| {
+            if let CursorState::Drafts { after } = CursorState::decode(text)? { Some(after) } else { None }
+        };
         let read = ReadDrafts { user: context.me()?, after: self.cursor.decode(decode)? };
         let page = context.read_own(read).await?;
         Reply::of(&DraftList::from(&page))
@@ -112,7 +114,7 @@ impl Endpoint for Save {
 
     async fn handle(self, context: &Context<'_>, new: NewDraft) -> Answered<Self> {
         let id = |text: &Option<String>| text.as_deref().map(names::id).transpose();
-        let place = DraftPlace { channel: self.channel, thread: id(&new.thread)? }.into();
+        let place = DraftLocation { channel: self.channel, thread: id(&new.thread)? }.into();
         let text = (!new.text.is_empty()).then(|| Text::new(&new.text)).transpose()?;
         let done = context.write(SaveDraft { place, text, replaces: id(&new.revision)? }).await?;
         Reply::of(&SavedDraft { revision: (!new.text.is_empty()).then_some(Id(done.at)) })

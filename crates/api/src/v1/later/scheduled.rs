@@ -2,7 +2,7 @@
 
 use super::repeats::RepeatJson;
 use crate::v1::messages::WrittenJson;
-use crate::v1::paging::Place;
+use crate::v1::paging::CursorState;
 use actix_web::http::{Method, StatusCode};
 use lockstep_actors::wall_clock;
 use lockstep_chat::{
@@ -152,7 +152,7 @@ pub(in crate::v1) struct ScheduledList<'a> {
 impl<'a> From<&'a ScheduledPage> for ScheduledList<'a> {
     fn from(page: &'a ScheduledPage) -> Self {
         let last = if page.has_more { page.all.last() } else { None };
-        let next = last.and_then(|last| Place::Scheduled { after: last.id.0 }.encode());
+        let next = last.and_then(|last| CursorState::Scheduled { after: last.id.0 }.encode());
         let scheduled = page.all.iter().filter_map(ScheduledJson::of).collect();
         Self { scheduled, next, has_more: page.has_more }
     }
@@ -165,7 +165,11 @@ impl Endpoint for List {
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         let decode = |text: &str| {
-            if let Place::Scheduled { after } = Place::decode(text)? { Some(ScheduledId(after)) } else { None }
+            if let CursorState::Scheduled { after } = CursorState::decode(text)? {
+                Some(ScheduledId(after))
+            } else {
+                None
+            }
         };
         let read = ReadScheduledPage { user: context.me()?, limit: self.limit.0, after: self.cursor.decode(decode)? };
         let page = context.read_own(read).await?;

@@ -5,7 +5,7 @@
 //! depends only on its own message, because statistics of the index would differ by node, and tell of private texts.
 
 use super::{Search, forms};
-use crate::v1::paging::{PageJson, Place, Ranking};
+use crate::v1::paging::{CursorState, PageJson, Ranking};
 use lockstep_chat::{FindMessages, Hits, Message, MessageList, MessagePage, Note, Notes, PAGE_BYTES_MAX, Term};
 use lockstep_gateway::endpoint::{Answered, Context, Reply};
 use lockstep_gateway::error::ApiError;
@@ -160,7 +160,7 @@ pub(super) async fn answer(context: &Context<'_>, mut ranking: Ranking) -> Answe
     let has_more = ranking.has_older || !ranking.rest.is_empty();
     let page = MessagePage { notes, ..MessagePage::new(MessageList::AcrossChannels(messages), has_more) };
     let forms = forms::of(&page, &ranking.read.terms);
-    let next = if has_more { Place::Relevant(ranking).encode() } else { None };
+    let next = if has_more { CursorState::Relevant(ranking).encode() } else { None };
     Reply::of(&PageJson::of(&page, next).with_forms(forms))
 }
 

@@ -21,9 +21,9 @@ use lockstep_gateway::error::{ApiError, Code, ServiceError};
 use lockstep_gateway::http::caller;
 use lockstep_gateway::http::cookies::{self, Identity};
 use lockstep_gateway::limits::key::subscriber;
+use lockstep_gateway::maintenance::directory::Directory;
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::single_sign_on::{CALLBACK, ClaimRules, discover};
-use lockstep_gateway::upkeep::directory::Directory;
 use lockstep_outgoing::openid::{Attempt, Claims, OpenId, Permit, Redeemed};
 use lockstep_outgoing::{Next, OutgoingError};
 use lockstep_protocol::ids::Timestamp;
@@ -78,7 +78,7 @@ fn is_own_path(next: &str) -> bool {
 fn failed(context: &Context<'_>, fault: OutgoingError) -> ApiError {
     log::warn!("single sign-on failed: {fault}");
     if fault.next != Next::Forget {
-        context.api.service.setbacks.fails(PURPOSE, fault.to_string());
+        context.api.service.job_failures.fails(PURPOSE, fault.to_string());
     }
     ApiError::ProviderFailed(fault.to_string())
 }
@@ -196,7 +196,7 @@ impl Endpoint for Begin {
         let pending = PendingSignOn::new(&api.url, body.next, voucher)?;
         let address = ProviderAddress::new(&client, &pending.attempt(), &provider.scopes);
         let address = address.map_err(|fault| failed(context, fault))?;
-        let cookie = cookies::set_sign_on(api, &api.outgoing.mail_keys.seal(PURPOSE, pending), LIFE_S);
+        let cookie = cookies::set_sign_on(api, &api.outgoing.mail_keys.encrypt(PURPOSE, pending), LIFE_S);
         Ok(Reply::of(&address)?.with_cookies(vec![cookie]))
     }
 }
@@ -254,7 +254,7 @@ async fn sign_on(service: &ClientService, visitor: Visitor) -> Result<(), Servic
 async fn account(context: &Context<'_>, pending: &PendingSignOn, code: &str) -> Result<UserName, ApiError> {
     let service = &context.api.service;
     let (provider, client, _permit) = &provider_client(context).await?;
-    let options = &service.read_vault::<Directory>().await?.sign_on;
+    let options = &service.read_metadata::<Directory>().await?.sign_on;
     let is_complete = |claims: &Claims| ClaimRules { provider, options, claims }.is_complete();
     let Redeemed { claims, refresh_token, user_info_fault } =
         client.redeem(&pending.attempt(), code, is_complete).await.map_err(|fault| failed(context, fault))?;
@@ -264,7 +264,7 @@ async fn account(context: &Context<'_>, pending: &PendingSignOn, code: &str) -> 
     {
         return Err(failed(context, fault));
     }
-    service.setbacks.clear(PURPOSE);
+    service.job_failures.clear(PURPOSE);
 
     let groups = rules.groups().map_err(not_admitted)?;
     let visitor = rules.visitor(pending.voucher);

@@ -16,7 +16,7 @@ use lockstep_gateway::limits::memory::{Budget, Claim};
 use lockstep_gateway::limits::table::SOCKET_ANSWERS_BYTES_MAX;
 use lockstep_gateway::service::Caller;
 use lockstep_protocol::operation::Receipt;
-use lockstep_protocol::walls::{self, Wall};
+use lockstep_protocol::panic_boundaries::{self, PanicBoundary};
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use std::borrow::Cow;
@@ -96,7 +96,7 @@ impl Client {
         let mut traces = Traces::default();
         let answer = match serde_json::from_str::<SocketRequest<'_>>(text) {
             Ok(asked) => {
-                let answered = Wall::Request.try_around(pin!(self.execute(&asked, begun, &mut traces))).await;
+                let answered = PanicBoundary::Request.try_around(pin!(self.execute(&asked, begun, &mut traces))).await;
                 let status = answered.as_ref().map_or_else(ApiError::status, |success| success.status);
                 self.site.endpoints.answered(traces.route, status, begun);
                 message(Some(asked.n), &answered)
@@ -149,7 +149,7 @@ impl Client {
         }
         let body = asked.body.map_or("", RawValue::get);
 
-        walls::plant("request", &asked.path);
+        panic_boundaries::plant("request", &asked.path);
         loop {
             let context = Context::new(&self.site, &self.caller, asked.key.as_deref(), self.address);
             let output = (call.run)(&context, Sent { variables, query }, Source::Socket(body)).await;

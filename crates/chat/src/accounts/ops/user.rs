@@ -281,7 +281,7 @@ pub(crate) fn set_admin(context: &mut Context<'_, '_, '_>, user: &UserName, is_a
 }
 
 /// From now on, callers must authenticate.
-/// Cannot be undone, because an open cluster would expose its private conversations.
+/// Cannot be undone, because a cluster without accounts would expose its private conversations.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct CloseCluster {}
 
@@ -307,7 +307,7 @@ impl Operation for CloseCluster {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        if accounts::is_closed(context.store)? {
+        if accounts::has_accounts(context.store)? {
             return Ok(context.done());
         }
         context.store.put(keys::CLOSED.to_vec(), Vec::new());

@@ -15,7 +15,7 @@ use crate::types::names::{ChannelName, UserName};
 use crate::types::refusal::Refusal;
 use serde::{Deserialize, Serialize};
 
-/// In a closed cluster, this needs the creator, or an admin who may read the conversation. Idempotent.
+/// In a cluster with accounts, this needs the creator, or an admin who may read the conversation. Idempotent.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct SetChannelAttribute {
     pub channel: ChannelName,

@@ -144,7 +144,7 @@ impl Operation for OpenConversation {
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
         let channel = self.channel.clone();
         let members = &self.opening.members;
-        accounts::require_closed(store)?;
+        accounts::require_accounts(store)?;
         for member in members {
             accounts::require_active(store, member)?;
         }
@@ -187,7 +187,7 @@ impl Operation for OpenConversation {
     }
 }
 
-/// Changes the details of a channel. In a closed cluster, this needs its creator, or an admin who may read it. A member
+/// Changes the details of a channel. In a cluster with accounts, this needs its creator, or an admin who may read it. A member
 /// may also set the topic, unless the channel is read-only.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ChangeChannel {

@@ -70,7 +70,7 @@ impl Operation for BeginImport {
         }
         let channel = self.channel.clone();
         channels::require_free_key(store, &channel)?;
-        require(!channel.is_generated() || accounts::is_closed(store)?, Refusal::ClusterOpen)?;
+        require(!channel.is_generated() || accounts::has_accounts(store)?, Refusal::ClusterOpen)?;
         let is_used = channels::find(store, &channel)?.is_some() && blocks::ever_had_messages(store.kv(), &channel)?;
         let is_taken = is_used || store.has(&keys::origin(&channel))? || renames::key_of(store, &channel)? != channel;
         if is_taken { Err(Refusal::ChannelTaken(channel).into()) } else { Ok(channel) }

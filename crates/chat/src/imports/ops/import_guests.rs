@@ -53,7 +53,7 @@ impl Operation for ImportGuests {
     }
 
     fn validate(&self, store: &Overlay<'_>, caller: &UserName) -> Validated {
-        accounts::require_closed(store)?;
+        accounts::require_accounts(store)?;
         self.0.validate(store, caller)
     }
 

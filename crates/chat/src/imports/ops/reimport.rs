@@ -230,7 +230,7 @@ impl Operation for ImportConversation {
 
     fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
         let Self { channel, change } = self;
-        require(!channel.is_generated() || accounts::is_closed(store)?, Refusal::ClusterOpen)?;
+        require(!channel.is_generated() || accounts::has_accounts(store)?, Refusal::ClusterOpen)?;
         require(renames::key_of(store, channel)? == *channel, Refusal::ChannelTaken(channel.clone()))?;
         let source = store.read::<Label>(&keys::origin(channel))?;
         if source.is_none() || channels::find(store, channel)?.is_none() {

@@ -72,7 +72,7 @@ pub enum PostPart {
     Once(Once),
     /// The text is the question of this poll.
     Poll(Box<NewPoll>),
-    /// Beside the ticket of a repeating reminder: its next turn.
+    /// Beside the ticket of a repeating reminder: its next occurrence.
     Next(Timestamp),
     /// Beside `Forward`: the post is refused if the source has another text.
     SourceText(TextHash),
@@ -132,7 +132,7 @@ impl RichPost {
                 PostPart::Forward(id) => resolved.forward = Some(forwards::copy(store, user, *id, self.source_text())?),
                 PostPart::Call(_) => calls::check_beginning(store, &self.post.channel)?,
                 PostPart::Answers(item) => conditions::require_open(store, user, *item)?,
-                PostPart::Stream(_) => streams::require_share(store, user)?,
+                PostPart::Stream(_) => streams::require_quota(store, user)?,
                 PostPart::Poll(poll) => polls::check_new(store, poll, self.is_combined())?,
                 PostPart::PostedAt(_)
                 | PostPart::LastSeen(_)
@@ -213,7 +213,7 @@ impl RichPost {
         self.with.iter().find_map(|part| if let PostPart::Scheduled(ticket) = part { Some(ticket) } else { None })
     }
 
-    pub fn next_turn(&self) -> Option<Timestamp> {
+    pub fn next_occurrence(&self) -> Option<Timestamp> {
         self.with.iter().find_map(|part| if let PostPart::Next(at) = part { Some(*at) } else { None })
     }
 

@@ -45,7 +45,7 @@ pub struct AddOnCallTeam {
 impl AddOnCallTeam {
     fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<Group, Failure> {
         let new = &*self.team;
-        accounts::require_closed(store)?;
+        accounts::require_accounts(store)?;
         let group = groups::require_known(store, &new.group)?;
         require_usable(store, &new.channel, user)?;
 

@@ -11,7 +11,7 @@ mod settings;
 pub use add_team::{AddOnCallTeam, NewOnCallTeam};
 pub(crate) use change_source::resume_all_sources;
 pub use change_team::{ChangeOnCallTeam, OnCallChange};
-pub use note::{DeviceNews, NoteOnCall, OnCallNote};
+pub use note::{DeviceUpdate, NoteOnCall, OnCallNote};
 pub use pager::{ChangePager, PagerChange};
 pub use password::SetPasswordKeepingDevices;
 pub use settings::{ChangeOnCallSettings, OnCallSetting};

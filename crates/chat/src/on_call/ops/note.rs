@@ -20,16 +20,17 @@ const RECEIPTS_MAX: usize = 20;
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum OnCallNote {
     SourceError { source: SourceId, error: String },
-    Device { user: UserName, device: RingDeviceId, at: Timestamp, news: DeviceNews },
+    Device { user: UserName, device: RingDeviceId, at: Timestamp, news: DeviceUpdate },
     Delivery(RingDelivery),
 }
 
 /// Stored: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub enum DeviceNews {
+#[serde(rename = "DeviceNews")] // The fixtures of the releases know it by this name.
+pub enum DeviceUpdate {
     /// An ntfy app listens.
     Heard,
-    /// Ends the device's trouble. A receipt comes with the id of its alert.
+    /// Ends the device's error. A receipt comes with the id of its alert.
     Rang {
         receipt: Option<(AlertId, String)>,
     },
@@ -98,10 +99,10 @@ impl Operation for NoteOnCall {
     }
 }
 
-fn learn(device: &mut RingDevice, at: Timestamp, news: &DeviceNews) {
+fn learn(device: &mut RingDevice, at: Timestamp, news: &DeviceUpdate) {
     match news {
-        DeviceNews::Heard => device.heard_at = Some(at),
-        DeviceNews::Rang { receipt } => {
+        DeviceUpdate::Heard => device.heard_at = Some(at),
+        DeviceUpdate::Rang { receipt } => {
             device.rang_at = Some(at);
             device.trouble = None;
             if let Some((alert, receipt)) = receipt {
@@ -112,14 +113,14 @@ fn learn(device: &mut RingDevice, at: Timestamp, news: &DeviceNews) {
                 device.receipts.remove(0);
             }
         }
-        DeviceNews::RangAndShown { alert, receipt, seen } => {
-            learn(device, at, &DeviceNews::Rang { receipt: Some((*alert, receipt.clone())) });
+        DeviceUpdate::RangAndShown { alert, receipt, seen } => {
+            learn(device, at, &DeviceUpdate::Rang { receipt: Some((*alert, receipt.clone())) });
             device.shown.retain(|(_, known)| known != receipt);
             device.shown.push((*seen, cut(receipt)));
         }
-        DeviceNews::Failed(cause) => device.trouble = Some((at, cut(cause))),
-        DeviceNews::Gone => device.is_gone = true,
-        DeviceNews::ReceiptEnded(receipt) => device.receipts.retain(|(_, known)| known != receipt),
+        DeviceUpdate::Failed(cause) => device.trouble = Some((at, cut(cause))),
+        DeviceUpdate::Gone => device.is_gone = true,
+        DeviceUpdate::ReceiptEnded(receipt) => device.receipts.retain(|(_, known)| known != receipt),
     }
 
     let RingDevice { receipts, shown, .. } = device;

@@ -145,7 +145,7 @@ impl Read for ReadPagers {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OnCallSetup {
-    /// Seals the tokens of rings. `None` before the first team.
+    /// Encrypts the tokens of rings. `None` before the first team.
     pub ring_key: Option<Packed>,
     pub settings: OnCallSettings,
     pub monthly_test_at: Option<Timestamp>,

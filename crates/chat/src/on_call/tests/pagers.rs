@@ -119,14 +119,14 @@ fn a_device_keeps_its_last_trouble_and_its_newest_receipts() {
         devices(&cluster).remove(0)
     };
 
-    assert_eq!(note(DeviceNews::Failed("ä".repeat(400))).trouble, Some((at, "ä".repeat(300))));
+    assert_eq!(note(DeviceUpdate::Failed("ä".repeat(400))).trouble, Some((at, "ä".repeat(300))));
     for number in 0..25 {
-        assert_eq!(note(DeviceNews::Rang { receipt: Some((AlertId(at), number.to_string())) }).trouble, None);
+        assert_eq!(note(DeviceUpdate::Rang { receipt: Some((AlertId(at), number.to_string())) }).trouble, None);
     }
 
-    let after = note(DeviceNews::ReceiptEnded("5".into()));
+    let after = note(DeviceUpdate::ReceiptEnded("5".into()));
     assert_eq!((after.receipts.len(), after.receipts[0].1.as_str()), (19, "6"));
-    assert!(after.counts() && !note(DeviceNews::Gone).counts());
+    assert!(after.counts() && !note(DeviceUpdate::Gone).counts());
 }
 
 #[test]

@@ -42,12 +42,12 @@ impl Subscription {
         let entry = self.position().index;
         let shared = self.slot.shared.clone();
 
-        let (tell, is_known) = oneshot::channel();
+        let (notify, is_known) = oneshot::channel();
         actix_rt::spawn(async move {
             if let Ok(read) = read
                 && let Ok((matches, _)) = shared.ask(read, entry).await
             {
-                let _ = tell.send(!matches.found.is_empty()); // The client may have gone.
+                let _ = notify.send(!matches.found.is_empty()); // The client may have gone.
             }
         });
         is_known

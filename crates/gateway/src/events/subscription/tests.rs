@@ -19,7 +19,7 @@ use lockstep_protocol::operation::{Answer, Receipt};
 use serde_json::{Value, json};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use tokio::time::{Instant, timeout};
+use tokio::time::{self, Instant};
 
 /// The first check of rights is as of this entry. A second one signs Ada out.
 const CHECKED: u64 = 3;
@@ -93,7 +93,7 @@ async fn only_a_start_beyond_the_first_check_needs_a_second_one() {
     for (after, first) in [(CHECKED, "team_changed"), (CHECKED + 1, "signed_out")] {
         let (events, mut stream) = follow(after, Visibility::default()).await;
         events.0.hear(page(9, Change::TeamChanged));
-        events.0.news.send_replace(());
+        events.0.updates.send_replace(());
 
         assert_eq!(next(&mut stream, "/type").await, [first]);
     }
@@ -182,14 +182,14 @@ async fn a_stream_is_idle_only_after_it_has_caught_up() {
 #[actix_rt::test]
 async fn a_stream_goes_on_after_a_failed_fetch_without_a_wake_up() {
     let (events, mut stream) = follow(1, Visibility::default()).await;
-    let patience = Duration::from_secs(60);
-    stream.keep_alive.as_mut().reset(Instant::now() + 10 * patience);
+    let timeout = Duration::from_secs(60);
+    stream.keep_alive.as_mut().reset(Instant::now() + 10 * timeout);
 
     // The fetch uses up the wake-up of this event.
     stream.fetch = Some(std::future::ready(None).boxed().shared());
     events.0.hear(page(4, Change::TeamChanged));
 
-    assert_eq!(timeout(patience, next(&mut stream, "/type")).await.expect("the stream goes on"), ["team_changed"]);
+    assert_eq!(time::timeout(timeout, next(&mut stream, "/type")).await.expect("the stream goes on"), ["team_changed"]);
 }
 
 #[actix_rt::test]

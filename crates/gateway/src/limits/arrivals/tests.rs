@@ -15,13 +15,13 @@ fn busy(held_max: usize, now: Instant) -> Arrivals {
     arrivals
 }
 
-fn hold(arrivals: &Arrivals, number: usize, now: Instant) -> Place<'_> {
+fn hold(arrivals: &Arrivals, number: usize, now: Instant) -> QueueSlot<'_> {
     let Joined::Held(place) = arrivals.join(&user(number), BACKLOG_MAX, now) else { panic!("{number} is not held") };
     place
 }
 
 /// `None` while the request waits.
-fn outcome(mut place: Place<'_>) -> Option<bool> {
+fn outcome(mut place: QueueSlot<'_>) -> Option<bool> {
     place.turn().now_or_never()
 }
 

@@ -55,7 +55,7 @@ impl From<&Problem> for Finding {
 /// A message for all admins about a finding, the end of a problem, or a changed setting.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Bulletin {
+pub struct AdminNotification {
     /// Unique, also after a restore.
     pub id: String,
     pub title: String,
@@ -87,7 +87,7 @@ pub struct KnownFindings {
     ended: BTreeMap<String, Timestamp>,
     /// The number of the last change of the settings that has reached the outbox.
     last_change: u64,
-    pub outbox: Vec<Bulletin>,
+    pub outbox: Vec<AdminNotification>,
     /// The names of the machines by host, so that a dead one keeps its name.
     pub names: BTreeMap<String, String>,
 }
@@ -95,7 +95,7 @@ pub struct KnownFindings {
 impl KnownFindings {
     fn send(&mut self, severity: Severity, title: &str, text: String, now: Timestamp) {
         let id = format!("{:.32}", blake3::hash(format!("{} {text}", now.0).as_bytes()).to_hex());
-        self.outbox.push(Bulletin { id, title: title.to_owned(), text, severity });
+        self.outbox.push(AdminNotification { id, title: title.to_owned(), text, severity });
         self.outbox.drain(..self.outbox.len().saturating_sub(OUTBOX_MAX));
     }
 
@@ -104,7 +104,7 @@ impl KnownFindings {
         for finding in seen.lasting() {
             let has_space = finding.severity == Severity::Problem || self.outbox.len() < OUTBOX_MAX / 2;
             if has_space && !self.known.contains_key(&finding.id) {
-                self.tell(finding, now);
+                self.notify(finding, now);
             }
         }
 
@@ -116,7 +116,7 @@ impl KnownFindings {
         }
     }
 
-    fn tell(&mut self, finding: &Finding, now: Timestamp) {
+    fn notify(&mut self, finding: &Finding, now: Timestamp) {
         let Finding { id, severity, cause, remedy, .. } = finding.clone();
         let has_returned = self.ended.remove(&id).is_some();
         let (title, end) = match severity {
@@ -130,7 +130,7 @@ impl KnownFindings {
     }
 
     /// The id and the cause of each problem whose end is not told yet.
-    pub fn told_problems(&self) -> impl Iterator<Item = (&str, &str)> {
+    pub fn reported_problems(&self) -> impl Iterator<Item = (&str, &str)> {
         let problems = self.known.iter().filter(|(_, known)| known.severity == Severity::Problem);
         problems.map(|(id, known)| (id.as_str(), known.cause.as_str()))
     }
@@ -159,7 +159,7 @@ impl KnownFindings {
         self.known.is_empty() && self.outbox.is_empty()
     }
 
-    pub fn tell_changes(&mut self, changes: &BTreeMap<u64, String>, now: Timestamp) {
+    pub fn notify_changes(&mut self, changes: &BTreeMap<u64, String>, now: Timestamp) {
         for (number, sentence) in changes.range(self.last_change.saturating_add(1)..) {
             self.last_change = *number;
             self.send(Severity::Problem, "Changed by an operator", format!("{sentence}."), Timestamp(now.0 + number));

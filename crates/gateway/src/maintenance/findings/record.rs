@@ -1,11 +1,11 @@
-//! Stores the known findings in the vault. The record takes over from the two records of cluster version 13 and its backups.
+//! Stores the known findings in the cluster metadata. The record takes over from the two records of cluster version 13 and its backups.
 
 use super::{Known, KnownFindings, Severity};
 use crate::error::ServiceError;
+use crate::maintenance::risks::RiskFacts;
 use crate::service::ClientService;
-use crate::service::vault::Vaulted;
-use crate::upkeep::risks::RiskFacts;
-use lockstep_chat::{UserName, VaultName};
+use crate::service::metadata::ClusterMetadata;
+use lockstep_chat::{MetadataName, UserName};
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -14,16 +14,16 @@ use std::collections::BTreeMap;
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 struct Record(Option<KnownFindings>);
 
-impl Vaulted for Record {
-    const NAME: VaultName = VaultName::Findings;
+impl ClusterMetadata for Record {
+    const NAME: MetadataName = MetadataName::Findings;
 }
 
 /// The record of version 13 for problems.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct OldProblems(KnownFindings);
 
-impl Vaulted for OldProblems {
-    const NAME: VaultName = VaultName::Bulletins;
+impl ClusterMetadata for OldProblems {
+    const NAME: MetadataName = MetadataName::AdminNotifications;
 }
 
 /// A risk in the record of version 13, which is [`RiskFacts`] today.
@@ -53,16 +53,16 @@ impl KnownFindings {
 
 impl ClientService {
     pub async fn read_findings(&self) -> Result<KnownFindings, ServiceError> {
-        if let Some(Record(Some(findings))) = self.read_vault_since_14().await? {
+        if let Some(Record(Some(findings))) = self.read_metadata_since_14().await? {
             return Ok(findings);
         }
-        let (problems, facts) = tokio::try_join!(self.read_vault(), self.read_vault::<RiskFacts>())?;
+        let (problems, facts) = tokio::try_join!(self.read_metadata(), self.read_metadata::<RiskFacts>())?;
         Ok(KnownFindings::from_old(problems, &facts.known))
     }
 
-    /// Like `change_vault`.
+    /// Like `change_metadata`.
     pub async fn change_findings<R>(&self, change: impl Fn(&mut KnownFindings) -> R) -> Result<R, ServiceError> {
-        let old = match self.read_vault_since_14().await? {
+        let old = match self.read_metadata_since_14().await? {
             None => return self.change_old_findings(change).await,
             Some(Record(None)) => self.read_findings().await?,
             Some(Record(Some(findings))) => findings,
@@ -77,6 +77,6 @@ impl ClientService {
             }
             result
         };
-        self.change_vault(change).await
+        self.change_metadata(change).await
     }
 }

@@ -1,7 +1,7 @@
 //! Measures how long each finding has lasted or been absent, in the memory of one gateway.
 
 use super::{CALM, Finding, Known, LONG_CALM, ROUND, Severity};
-use crate::upkeep::problems::Kind;
+use crate::maintenance::problems::Kind;
 use lockstep_protocol::ids::Timestamp;
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};

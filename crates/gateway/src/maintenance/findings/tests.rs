@@ -1,7 +1,7 @@
 //! Timelines of findings, in rounds of ten seconds.
 
 use super::*;
-use crate::upkeep::problems::Kind;
+use crate::maintenance::problems::Kind;
 use std::time::Instant;
 
 fn problem() -> Finding {
@@ -30,7 +30,7 @@ fn run(finding: &Finding, rounds: &str) -> (Vec<(usize, String)>, KnownFindings)
 
         seen.add_round((round == 'x').then(|| finding.clone()), now);
         findings.update(&seen, at);
-        told.extend(findings.outbox.drain(..).map(|bulletin| (number as usize, bulletin.title)));
+        told.extend(findings.outbox.drain(..).map(|notification| (number as usize, notification.title)));
     }
     (told, findings)
 }
@@ -53,7 +53,7 @@ fn a_problem_that_comes_and_goes_is_not_told_each_time() {
 fn a_risk_is_told_once_and_again_only_if_it_returns() {
     let (told, findings) = run(&risk("no_mail"), "xxxxrxxxx......xxx");
     assert_eq!(told, [(2, "Risk".into()), (17, "Risk".into())]);
-    assert_eq!(findings.told_problems().count(), 0, "it rings nobody");
+    assert_eq!(findings.reported_problems().count(), 0, "it rings nobody");
 }
 
 #[test]
@@ -81,7 +81,7 @@ fn many_risks_push_no_problem_out_of_the_outbox() {
     let mut titles = Vec::new();
     for round in 0..3 {
         findings.update(&seen, Timestamp(round));
-        titles.extend(findings.outbox.drain(..).map(|bulletin| bulletin.title));
+        titles.extend(findings.outbox.drain(..).map(|notification| notification.title));
     }
     assert_eq!((titles[0].as_str(), titles.len()), ("Problem", OUTBOX_MAX + 1));
 }

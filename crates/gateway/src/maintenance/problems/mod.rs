@@ -1,6 +1,6 @@
-//! The one list of problems. `lockstep status`, the page, the metrics and the bulletins all show it.
+//! The one list of problems. `lockstep status`, the page, the metrics and the admin notifications all show it.
 //!
-//! `of_machines` needs only the reports of the nodes, so it works without a quorum. `of_services` reads the vault.
+//! `of_machines` needs only the reports of the nodes, so it works without a quorum. `of_services` reads the cluster metadata.
 
 mod of_jobs;
 mod of_machines;
@@ -148,7 +148,7 @@ pub fn all(
     }
     if let Some(stored) = stored.filter(|stored| !stored.is_rehearsal) {
         all.extend(of_on_call(stored, now));
-        of_jobs::add(&mut all, &stored.setbacks, &machines::live_gateways(report));
+        of_jobs::add(&mut all, &stored.job_failures, &machines::live_gateways(report));
     }
     all.sort_by_key(|problem| problem.kind as usize);
     all

@@ -1,18 +1,18 @@
-//! The problems that the gateways have noted as setbacks. Only admins may see them.
+//! The problems that the gateways have noted as job failures. Only admins may see them.
 
 use super::{Kind, Problem};
-use crate::service::setbacks::{BUG, Setbacks};
+use crate::service::job_failures::{BUG, JobFailures};
 use std::collections::BTreeSet;
 
 /// A bug stays one problem, together with the jobs and the items that it has ended.
-pub(super) fn add(all: &mut Vec<Problem>, setbacks: &Setbacks, live_gateways: &BTreeSet<String>) {
-    for (subject, cause) in setbacks.failures_at(live_gateways).into_iter().filter(|(_, cause)| *cause != BUG) {
+pub(super) fn add(all: &mut Vec<Problem>, job_failures: &JobFailures, live_gateways: &BTreeSet<String>) {
+    for (subject, cause) in job_failures.failures_at(live_gateways).into_iter().filter(|(_, cause)| *cause != BUG) {
         let remedy = "The problem ends with the next success";
         all.push(Problem::new(Kind::Job, subject, format!("`{subject}` fails: {cause}"), remedy));
     }
 
-    let Some(last) = setbacks.items.last() else { return };
-    let cause = format!("Items of jobs are set aside: {}. The last one is {}", setbacks.items.len(), last.item);
+    let Some(last) = job_failures.items.last() else { return };
+    let cause = format!("Items of jobs are set aside: {}. The last one is {}", job_failures.items.len(), last.item);
     let remedy = "`lockstep retry` tries the items again, and `lockstep retry --forget` empties the list";
     match all.iter_mut().find(|problem| problem.id == Kind::NAMES[Kind::Bug as usize]) {
         Some(bug) => {
@@ -34,9 +34,9 @@ mod tests {
             "items": [{ "item": { "Expiry": { "channel": "general" } }, "at": lockstep_protocol::ids::Timestamp(1), "is_due": false }],
             "failures": { "live": { "ping": "no answer", "timers": BUG }, "dead": { "retention": "its clock" } },
         });
-        let setbacks: Setbacks = serde_json::from_str(&record.to_string()).expect("a record");
+        let job_failures: JobFailures = serde_json::from_str(&record.to_string()).expect("a record");
         let ids = |mut all: Vec<Problem>| {
-            add(&mut all, &setbacks, &["live".to_owned()].into());
+            add(&mut all, &job_failures, &["live".to_owned()].into());
             Vec::from_iter(all.into_iter().map(|problem| problem.id))
         };
 

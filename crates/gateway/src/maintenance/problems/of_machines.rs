@@ -2,9 +2,9 @@
 
 use super::of_uploads::LARGEST;
 use super::{Kind, Problem};
-use crate::upkeep::chores::{CERTIFICATE, Chores};
-use crate::upkeep::machines::Machine;
-use crate::upkeep::rotation::Rotation;
+use crate::maintenance::chores::{CERTIFICATE, Chores};
+use crate::maintenance::machines::Machine;
+use crate::maintenance::rotation::Rotation;
 use lockstep_actors::gateway::{ClusterReport, NodeReport};
 use lockstep_actors::old_data::OldKind;
 use lockstep_protocol::delay::Part;
@@ -118,20 +118,20 @@ pub fn disks(
 }
 
 fn files(report: &NodeReport) -> Vec<Problem> {
-    let Some((node, upkeep)) = report.me.voter.node().zip(report.upkeep.as_ref()) else { return Vec::new() };
+    let Some((node, maintenance)) = report.me.voter.node().zip(report.maintenance.as_ref()) else { return Vec::new() };
     let problem = |subject, cause, remedy| Problem::new(Kind::Files, &format!("{subject} {node}"), cause, remedy);
-    let lost = upkeep.backlog.as_ref().filter(|backlog| backlog.lost_files > 0).map(|backlog| {
+    let lost = maintenance.backlog.as_ref().filter(|backlog| backlog.lost_files > 0).map(|backlog| {
         let ids = Vec::from_iter(backlog.lost_ids.iter().map(ToString::to_string)).join(", ");
         let cause =
             format!("node {node} lacks files that no replica has intact: {}, such as {ids}", backlog.lost_files);
         problem("lost", cause, "Start any absent data node, or see docs/run/repair.md")
     });
-    let unstored = upkeep.file_failure.as_ref().map(|failure| {
+    let unstored = maintenance.file_failure.as_ref().map(|failure| {
         let effect = "As a replica it stops all uploads, and otherwise it cannot join";
         let cause = format!("node {node} could not store its last file: {failure}. {effect}");
         problem("store", cause, "Repair its disk, or stop it")
     });
-    let unerased = upkeep.erase_failure.as_ref().map(|failure| {
+    let unerased = maintenance.erase_failure.as_ref().map(|failure| {
         let cause = format!("node {node} cannot erase deleted data: {}", failure.reason);
         problem("erase", cause, "Mend that, and run `lockstep erase`")
     });
@@ -181,12 +181,12 @@ pub(super) fn rotation(
 fn bug(report: &ClusterReport, machines: &[Machine<'_>]) -> Option<Problem> {
     let mut processes = BTreeSet::new();
     for node in report.reports() {
-        let Some(upkeep) = &node.upkeep else { continue };
-        if upkeep.process.as_ref().is_some_and(|process| process.has_panicked) {
+        let Some(maintenance) = &node.maintenance else { continue };
+        if maintenance.process.as_ref().is_some_and(|process| process.has_panicked) {
             processes.insert(node.me.voter.process_name());
         }
 
-        let gateways = upkeep.gateways.iter().filter(|gateway| gateway.has_panicked && !gateway.is_overdue);
+        let gateways = maintenance.gateways.iter().filter(|gateway| gateway.has_panicked && !gateway.is_overdue);
         processes.extend(gateways.map(|gateway| gateway.name.clone()));
     }
 

@@ -2,14 +2,14 @@
 
 use super::{Kind, Problem};
 use crate::json::instant;
+use crate::maintenance::Stored;
+use crate::maintenance::chores::{BACKUP, CERTIFICATE};
+use crate::maintenance::directory::Ldap;
+use crate::maintenance::machines::{live_gateways, live_processes};
+use crate::maintenance::settings::{BackupPlan, FILES, MAIL};
 use crate::service::files::bucket::BucketChoice;
-use crate::upkeep::Stored;
-use crate::upkeep::chores::{BACKUP, CERTIFICATE};
-use crate::upkeep::directory::Ldap;
-use crate::upkeep::machines::{live_gateways, live_processes};
-use crate::upkeep::settings::{BackupPlan, FILES, MAIL};
 use lockstep_actors::gateway::ClusterReport;
-use lockstep_chat::{JobName, Trouble};
+use lockstep_chat::{JobName, LastError};
 use lockstep_parse::instants::DAY_US;
 use lockstep_protocol::ids::Timestamp;
 use std::collections::BTreeSet;
@@ -35,8 +35,8 @@ pub(super) fn all(report: &ClusterReport, stored: &Stored, now: Timestamp) -> Ve
 }
 
 fn chores(stored: &Stored, live: &BTreeSet<String>) -> Vec<Problem> {
-    let problem = |(chore, process, trouble): (&str, &str, Option<&Trouble>)| {
-        let Trouble { host, cause, .. } = trouble?;
+    let problem = |(chore, process, trouble): (&str, &str, Option<&LastError>)| {
+        let LastError { host, cause, .. } = trouble?;
         let remedy = "Lockstep tries again by itself";
         Some(match chore {
             CERTIFICATE => Problem::new(
@@ -90,11 +90,11 @@ fn backups(plan: &BackupPlan, Stored { backups, .. }: &Stored, now: Timestamp) -
     [failed.or(overdue), damaged, lacking].into_iter().flatten().collect()
 }
 
-/// An open cluster is for trials, and needs no backup.
+/// A cluster without accounts is for trials, and needs no backup.
 fn no_backup(report: &ClusterReport, stored: &Stored, live: &BTreeSet<String>, now: Timestamp) -> Option<Problem> {
     let last = stored.last_backup_at(report);
     let is_nightly = live.iter().any(|process| stored.chores.is_done_by(BACKUP, process));
-    if !stored.is_closed || is_nightly || last.is_some_and(|last| now.0.abs_diff(last.0) < FORGOTTEN_US) {
+    if !stored.has_accounts || is_nightly || last.is_some_and(|last| now.0.abs_diff(last.0) < FORGOTTEN_US) {
         return None;
     }
     let remedy = "Run `lockstep set backups ADDRESS`, with a bucket or a folder";
@@ -124,7 +124,7 @@ fn mail(stored: &Stored, live: &BTreeSet<String>) -> Option<Problem> {
     if job.progress.retrying == 0 {
         return None;
     }
-    let Trouble { host, cause, .. } = job.progress.trouble.as_ref()?;
+    let LastError { host, cause, .. } = job.progress.trouble.as_ref()?;
     let remedy = "Mend that, or change the server with `lockstep set mail`. The mails wait for a day";
     Some(Problem::new(Kind::Mail, "job", format!("Mail through {host} fails: {cause}"), remedy))
 }
@@ -134,7 +134,7 @@ fn ldap(Ldap { problem, .. }: &Ldap) -> Option<Problem> {
     Some(Problem::new(Kind::Directory, "", cause, "`lockstep set ldap --sync` tries again at once"))
 }
 
-fn app(Trouble { host, cause, .. }: &Trouble) -> Problem {
+fn app(LastError { host, cause, .. }: &LastError) -> Problem {
     let remedy = "Check that the app runs. `lockstep app list` shows its address";
     Problem::new(Kind::App, &format!("job {host}"), format!("The app {host} takes no events: {cause}"), remedy)
 }

@@ -1,8 +1,8 @@
 //! The problems of uploads: refusals for lack of space, and limits that differ between the machines.
 
 use super::{Kind, Problem};
+use crate::maintenance::settings::{FILES, TeamSettings};
 use crate::service::files::Shortage;
-use crate::upkeep::settings::{FILES, TeamSettings};
 use lockstep_parse::instants::HOUR_US;
 use lockstep_protocol::ids::Timestamp;
 use std::collections::BTreeSet;
@@ -35,7 +35,7 @@ pub(super) fn uneven_limits(settings: &TeamSettings, gateways: &BTreeSet<String>
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::upkeep::file_limits::FileLimits;
+    use crate::maintenance::file_limits::FileLimits;
 
     #[test]
     fn own_limits_are_a_problem_only_while_the_machines_differ() {

@@ -1,7 +1,7 @@
 //! Tests of the rules that no cluster can reach within a test's time.
 
 use super::*;
-use crate::upkeep::chores::Chores;
+use crate::maintenance::chores::Chores;
 use lockstep_actors::gateway::CertificateSeen;
 
 const DAY_S: u64 = 86_400;
@@ -33,7 +33,7 @@ fn a_given_certificate_is_named_30_days_before_its_end_and_an_ordered_one_at_its
 #[test]
 fn a_team_that_had_backups_and_has_none_has_a_problem() {
     let kinds = |last_day: Option<u64>| {
-        let mut stored = Stored { is_closed: true, ..Stored::default() };
+        let mut stored = Stored { has_accounts: true, ..Stored::default() };
         stored.backups.last_at = last_day.map(|day| Timestamp(day * DAY_S * 1_000_000));
         let found = of_services::all(&ClusterReport::default(), &stored, Timestamp(100 * DAY_S * 1_000_000));
         Vec::from_iter(found.into_iter().map(|problem| problem.kind))

@@ -1,7 +1,7 @@
 //! Derives the risks from the present state.
 
 use super::{Risk, RiskFacts, Survey, leavers, of_old_data, restored, single_sign_on};
-use crate::upkeep::Stored;
+use crate::maintenance::Stored;
 use lockstep_chat::{Token, TokenKind};
 use lockstep_parse::instants::{DAY_US, instant};
 use lockstep_protocol::ids::Timestamp;
@@ -63,7 +63,7 @@ pub(super) fn all(facts: &Facts<'_>) -> Vec<Risk> {
 /// A cluster without accounts needs no admin. It serves other machines only if its operator has allowed that.
 fn access(facts: &Facts<'_>) -> Option<Risk> {
     const ADD_ADMIN: &str = "Run `lockstep user change HANDLE --admin true`";
-    if !facts.stored.is_closed {
+    if !facts.stored.has_accounts {
         return None;
     }
 
@@ -126,9 +126,9 @@ fn files(facts: &Facts<'_>) -> Option<Risk> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::upkeep::file_limits::FileLimits;
-    use crate::upkeep::settings::BackupPlan;
-    use lockstep_repository::{Place, RecoveryKey};
+    use crate::maintenance::file_limits::FileLimits;
+    use crate::maintenance::settings::BackupPlan;
+    use lockstep_repository::{BackupLocation, RecoveryKey};
 
     fn facts<'a>(stored: &'a Stored, record: &'a RiskFacts, survey: &'a Survey) -> Facts<'a> {
         Facts { stored, record, survey, now: Timestamp(KEY_TEST_LASTS_US) }
@@ -139,7 +139,7 @@ mod tests {
         let key = RecoveryKey::generate().public();
         let mut stored = Stored::default();
         stored.settings.backups =
-            Some(BackupPlan { place: Place::Folder("/vault".into()), key: key.clone(), hour: 3, months: 1 });
+            Some(BackupPlan { place: BackupLocation::Folder("/vault".into()), key: key.clone(), hour: 3, months: 1 });
         let is_risk = |key, at| {
             let record = RiskFacts { key_test: Some((key, Timestamp(at))), ..RiskFacts::default() };
             recovery_key(&facts(&stored, &record, &Survey::default())).is_some()
@@ -163,7 +163,7 @@ mod tests {
 
     #[test]
     fn a_team_needs_two_admins() {
-        let stored = Stored { is_closed: true, ..Stored::default() };
+        let stored = Stored { has_accounts: true, ..Stored::default() };
         let record = RiskFacts::default();
         let id = |count| {
             let survey = Survey { admins: vec![lockstep_chat::UserName::anonymous(); count], ..Survey::default() };

@@ -16,10 +16,10 @@ use super::findings::record::OldRisks;
 use super::findings::{Finding, Severity};
 use crate::error::ServiceError;
 use crate::service::ClientService;
-use crate::service::vault::Vaulted;
+use crate::service::metadata::ClusterMetadata;
 use lockstep_actors::old_data::OldData;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{LooseTokens, Pause, ReadFileBytes, ReadLooseTokens, UserName, VaultName};
+use lockstep_chat::{LooseTokens, MetadataName, Pause, ReadFileBytes, ReadLooseTokens, UserName};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_repository::PublicKey;
 use serde::{Deserialize, Serialize};
@@ -79,8 +79,8 @@ pub struct RiskFacts {
     pub restore: Option<Restore>,
 }
 
-impl Vaulted for RiskFacts {
-    const NAME: VaultName = VaultName::Risks;
+impl ClusterMetadata for RiskFacts {
+    const NAME: MetadataName = MetadataName::Risks;
 }
 
 /// The facts on which the risks depend, beside [`Stored`] and the record.
@@ -150,7 +150,7 @@ impl Survey {
 }
 
 pub async fn read(service: &ClientService, stored: &Stored, own: OwnFileLimits) -> Result<Vec<Risk>, ServiceError> {
-    let record: RiskFacts = service.read_vault().await?;
+    let record: RiskFacts = service.read_metadata().await?;
     if !record.is_in_use || stored.is_rehearsal {
         return Ok(Vec::new());
     }

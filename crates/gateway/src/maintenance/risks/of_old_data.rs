@@ -2,7 +2,7 @@
 
 use super::causes::{Facts, follows_restore, minute, risk};
 use super::{FORMER_CLUSTER, Restore, Risk};
-use crate::upkeep::{Stored, machines};
+use crate::maintenance::{Stored, machines};
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_actors::old_data::{OldData, OldKind};
 use lockstep_protocol::change::{Change, Reason};
@@ -69,9 +69,9 @@ fn former_cluster(facts: &Facts<'_>) -> Option<Risk> {
 mod tests {
     use super::super::{RiskFacts, Survey};
     use super::*;
-    use crate::upkeep::settings::BackupPlan;
+    use crate::maintenance::settings::BackupPlan;
     use lockstep_protocol::ids::Timestamp;
-    use lockstep_repository::{Place, RecoveryKey};
+    use lockstep_repository::{BackupLocation, RecoveryKey};
 
     fn ids(stored: &Stored, restore: Option<Restore>) -> Vec<String> {
         let record = RiskFacts { restore, ..RiskFacts::default() };
@@ -94,7 +94,8 @@ mod tests {
         assert_eq!(ids(&stored, Some(restore.clone())), [""; 0], "no backups");
 
         let key = RecoveryKey::generate().public();
-        stored.settings.backups = Some(BackupPlan { place: Place::Folder("/vault".into()), key, hour: 3, months: 1 });
+        stored.settings.backups =
+            Some(BackupPlan { place: BackupLocation::Folder("/vault".into()), key, hour: 3, months: 1 });
         assert_eq!(ids(&stored, Some(restore.clone())), [FORMER_CLUSTER]);
         assert_eq!(ids(&stored, Some(Restore { is_recovery: true, ..restore })), [""; 0]);
     }

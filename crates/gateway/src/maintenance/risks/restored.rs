@@ -5,7 +5,7 @@ use super::{RESTORED, Risk};
 
 pub(super) fn find(facts: &Facts<'_>) -> Option<Risk> {
     let restore = facts.record.restore.as_ref()?;
-    if !facts.stored.is_closed || !follows_restore(facts, RESTORED) {
+    if !facts.stored.has_accounts || !follows_restore(facts, RESTORED) {
         return None;
     }
 
@@ -29,7 +29,7 @@ mod tests {
     use super::super::causes::RESTORE_SHOWN_US;
     use super::super::{Restore, RiskFacts, Survey};
     use super::*;
-    use crate::upkeep::Stored;
+    use crate::maintenance::Stored;
     use lockstep_chat::UserName;
     use lockstep_protocol::ids::Timestamp;
 
@@ -38,7 +38,7 @@ mod tests {
         let restore = Restore { at: Timestamp(0), ..Restore::new(Timestamp(0)) };
         let record = RiskFacts { restore: Some(restore), ..RiskFacts::default() };
         let is_risk = |accepted_by, now| {
-            let mut stored = Stored { is_closed: true, ..Stored::default() };
+            let mut stored = Stored { has_accounts: true, ..Stored::default() };
             stored.findings.accept_risk(RESTORED, accepted_by, Timestamp(0));
             find(&Facts { stored: &stored, record: &record, survey: &Survey::default(), now: Timestamp(now) }).is_some()
         };

@@ -21,7 +21,7 @@ pub(super) fn find(Facts { survey, now, .. }: &Facts<'_>) -> Option<Risk> {
 mod tests {
     use super::super::{RiskFacts, Survey};
     use super::*;
-    use crate::upkeep::Stored;
+    use crate::maintenance::Stored;
     use lockstep_chat::{Pause, Timestamp, UserName};
 
     #[test]

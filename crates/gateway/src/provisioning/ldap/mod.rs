@@ -8,9 +8,9 @@ mod plan;
 use super::group_handles::handle_of;
 use super::{change_people, editor, groups, label, listings, new_group};
 use crate::error::ServiceError;
+use crate::maintenance::directory::Directory;
 use crate::service::groups::GroupEditor;
 use crate::service::{ClientService, operator};
-use crate::upkeep::directory::Directory;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
     AddGroup, FindUsers, Group, GroupChange, PeopleRefusal, ReadGroups, ReadListings, Refusal, Source, UserFilter,
@@ -151,7 +151,7 @@ impl<'a> Sync<'a> {
 
 /// Syncs with the team's server, and records the result for the admins. `None` if the team has no server.
 pub async fn sync_team(service: &ClientService, is_forced: bool) -> Result<Option<Report>, SyncError> {
-    let Some(ldap) = service.read_vault::<Directory>().await?.ldap else { return Ok(None) };
+    let Some(ldap) = service.read_metadata::<Directory>().await?.ldap else { return Ok(None) };
     let result = async { Ok(Sync::prepare(service, &ldap.server, is_forced).await?.run().await?) }.await;
     let problem = match &result {
         Ok(_) => None,
@@ -166,7 +166,7 @@ pub async fn sync_team(service: &ClientService, is_forced: bool) -> Result<Optio
             stored.changed_at = changed_at.or(stored.changed_at);
         }
     };
-    service.change_vault(record).await?;
+    service.change_metadata(record).await?;
     result.map(Some)
 }
 

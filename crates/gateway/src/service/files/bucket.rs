@@ -10,15 +10,15 @@ pub use cipher::FileKey;
 
 use super::Upload;
 use crate::error::ServiceError;
-use crate::service::vault::Vaulted;
+use crate::service::metadata::ClusterMetadata;
 use crate::service::{ClientService, operator};
 use bytes::Bytes;
 use cipher::OBJECT_BYTES_MAX;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
-    CopyName, FileId, Manifest, MoveFile, PIECE_BYTES, Piece, PiecePlace, ReadManifests, ReadPiece, ReadRecoveryGap,
-    RecoveryGap, Refusal, VaultName,
+    ChunkLocation, CopyName, FILE_CHUNK_BYTES, FileChunk, FileId, Manifest, MetadataName, MoveFile, ReadFileChunk,
+    ReadManifests, ReadRecoveryGap, RecoveryGap, Refusal,
 };
 use lockstep_outgoing::OutgoingError;
 use lockstep_outgoing::bucket::{Bucket, BucketSettings};
@@ -29,7 +29,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
 
 const FOLDER_PREFIX: &str = "files-";
-const PIECES_AT_ONCE: usize = 4;
+const CHUNKS_AT_ONCE: usize = 4;
 /// While the bucket is down, each download fails. Only this many of them cause a write.
 const SUSPECTS_MAX: usize = 20;
 
@@ -52,7 +52,7 @@ pub struct BucketChoice {
     pub phase: Phase,
     /// Why the last step has failed.
     pub trouble: Option<String>,
-    /// The pieces that a download, a sweep or a check has missed, by file and number. The job reads them again.
+    /// The chunks that a download, a sweep or a check has missed, by file and number. The job reads them again.
     pub suspects: BTreeSet<(FileId, u32)>,
     /// No file moves to the bucket, because another one is about to take its place.
     pub paused_at: Option<Timestamp>,
@@ -75,7 +75,7 @@ impl BucketChoice {
         self.settings.is_some() && self.phase != Phase::Emptying
     }
 
-    /// Returns whether the list has the piece now.
+    /// Returns whether the list has the chunk now.
     fn suspect(&mut self, id: FileId, number: u32) -> bool {
         if self.settings.is_some() && self.suspects.len() < SUSPECTS_MAX {
             self.suspects.insert((id, number));
@@ -84,15 +84,15 @@ impl BucketChoice {
     }
 }
 
-impl Vaulted for BucketChoice {
-    const NAME: VaultName = VaultName::Bucket;
+impl ClusterMetadata for BucketChoice {
+    const NAME: MetadataName = MetadataName::Bucket;
 }
 
 #[derive(Debug)]
 pub enum BucketError {
     Cluster(ServiceError),
     Bucket(String),
-    /// The bucket answers, but has lost or changed a piece of this file.
+    /// The bucket answers, but has lost or changed a chunk of this file.
     Damaged(FileId),
 }
 
@@ -135,12 +135,12 @@ impl ClientService {
     }
 
     pub async fn present_bucket(&self) -> Result<FileBucket, BucketError> {
-        self.bucket(&self.read_vault().await?)
+        self.bucket(&self.read_metadata().await?)
     }
 
     /// Returns false if the list of suspects is full.
     pub async fn suspect(&self, id: FileId, number: u32) -> Result<bool, ServiceError> {
-        self.change_vault(|choice: &mut BucketChoice| choice.suspect(id, number)).await
+        self.change_metadata(|choice: &mut BucketChoice| choice.suspect(id, number)).await
     }
 }
 
@@ -154,13 +154,13 @@ fn is_folder_of_files(name: &str) -> bool {
 }
 
 impl FileBucket {
-    fn name(&self, piece: Piece) -> String {
-        format!("{}/{}_{}", self.folder, piece.copy, piece.number)
+    fn name(&self, chunk: FileChunk) -> String {
+        format!("{}/{}_{}", self.folder, chunk.copy, chunk.number)
     }
 
     /// Fails unless the bucket answers.
     pub async fn probe(&self) -> Result<(), BucketError> {
-        Ok(self.bucket.get(&format!("{}/probe", self.folder), PIECE_BYTES as usize).await.map(drop)?)
+        Ok(self.bucket.get(&format!("{}/probe", self.folder), FILE_CHUNK_BYTES as usize).await.map(drop)?)
     }
 
     /// With its key, `get` needs no primary.
@@ -174,72 +174,72 @@ impl FileBucket {
         if let Some(key) = self.key.get() {
             return Ok(*key);
         }
-        let key: FileKey = self.service.read_vault().await?;
+        let key: FileKey = self.service.read_metadata().await?;
         Ok(if key.exists() { *self.key.get_or_init(|| key) } else { key })
     }
 
     /// Checks the hash. Only the hash tells a plain object from an encrypted one, because a file can begin with any bytes.
-    pub async fn get(&self, piece: Piece) -> Result<Bytes, BucketError> {
-        let bytes = match self.bucket.get(&self.name(piece), OBJECT_BYTES_MAX).await? {
-            Some(object) if !piece.matches(&object) => self.key().await?.decrypt(piece, object),
+    pub async fn get(&self, chunk: FileChunk) -> Result<Bytes, BucketError> {
+        let bytes = match self.bucket.get(&self.name(chunk), OBJECT_BYTES_MAX).await? {
+            Some(object) if !chunk.matches(&object) => self.key().await?.decrypt(chunk, object),
             plain => plain,
         };
-        bytes.map(Bytes::from).ok_or(BucketError::Damaged(piece.copy.id))
+        bytes.map(Bytes::from).ok_or(BucketError::Damaged(chunk.copy.id))
     }
 
     /// Like `get`, for a long reader. After a failure, it turns to the bucket that has taken this one's place.
-    pub async fn get_or_follow(&self, piece: Piece) -> Result<Bytes, BucketError> {
+    pub async fn get_or_follow(&self, chunk: FileChunk) -> Result<Bytes, BucketError> {
         if let Some(successor) = self.successor.get() {
-            return successor.get(piece).await;
+            return successor.get(chunk).await;
         }
 
-        let read = self.get(piece).await;
+        let read = self.get(chunk).await;
         if read.is_err()
             && let Ok(present) = self.service.present_bucket().await
             && (present.settings != self.settings || present.folder != self.folder)
         {
-            return self.successor.get_or_init(|| Box::new(present)).get(piece).await;
+            return self.successor.get_or_init(|| Box::new(present)).get(chunk).await;
         }
         read
     }
 
     /// Reads the object back.
-    async fn put(&self, piece: Piece, bytes: Bytes) -> Result<(), BucketError> {
+    async fn put(&self, chunk: FileChunk, bytes: Bytes) -> Result<(), BucketError> {
         let key = match self.key.get() {
             Some(key) => *key,
             None => self.service.read_or_draw_file_key().await?,
         };
-        let object = Bytes::from(key.encrypt(piece, &bytes)?);
+        let object = Bytes::from(key.encrypt(chunk, &bytes)?);
 
-        self.bucket.put(&self.name(piece), object).await?;
-        self.get(piece).await.map(drop)
+        self.bucket.put(&self.name(chunk), object).await?;
+        self.get(chunk).await.map(drop)
     }
 
     /// Replaces a lost object. Its file may have been deleted and swept meanwhile, and must then leave nothing behind.
-    pub async fn put_back(&self, piece: Piece, bytes: Bytes) -> Result<(), BucketError> {
-        let stored = self.put(piece, bytes).await;
-        if self.is_obsolete(piece.copy).await? {
-            return Ok(self.bucket.delete(&self.name(piece)).await?);
+    pub async fn put_back(&self, chunk: FileChunk, bytes: Bytes) -> Result<(), BucketError> {
+        let stored = self.put(chunk, bytes).await;
+        if self.is_obsolete(chunk.copy).await? {
+            return Ok(self.bucket.delete(&self.name(chunk)).await?);
         }
         stored
     }
 
-    /// The nodes are freed only after each piece was read back. `chosen_at` is the time of the `BucketChoice`.
+    /// The nodes are freed only after each chunk was read back. `chosen_at` is the time of the `BucketChoice`.
     pub async fn take(&self, manifest: &Manifest, chosen_at: Timestamp) -> Result<(), BucketError> {
         let generation = manifest.generation.saturating_add(1);
-        let copy = async |piece: Piece| {
-            let moved = Piece { copy: piece.copy.at(generation), ..piece };
-            self.put(moved, self.service.fetch_piece(piece).await?).await
+        let copy = async |chunk: FileChunk| {
+            let moved = FileChunk { copy: chunk.copy.at(generation), ..chunk };
+            self.put(moved, self.service.fetch_chunk(chunk).await?).await
         };
-        stream::iter(manifest.pieces()).map(copy).buffer_unordered(PIECES_AT_ONCE).try_collect::<()>().await?;
+        stream::iter(manifest.chunks()).map(copy).buffer_unordered(CHUNKS_AT_ONCE).try_collect::<()>().await?;
         Ok(self.service.write_as_operator(MoveFile { id: manifest.id, generation, chosen_at }).await.map(drop)?)
     }
 
     /// Uploads the file to the data nodes, as a client would.
     pub async fn give_back(&self, manifest: &Manifest) -> Result<(), BucketError> {
         let mut upload = Upload::again(self.service.clone(), manifest);
-        let mut pieces = stream::iter(manifest.pieces()).map(|piece| self.get(piece)).buffered(PIECES_AT_ONCE);
-        while let Some(bytes) = pieces.try_next().await? {
+        let mut chunks = stream::iter(manifest.chunks()).map(|chunk| self.get(chunk)).buffered(CHUNKS_AT_ONCE);
+        while let Some(bytes) = chunks.try_next().await? {
             upload.add(&bytes).await?;
         }
         Ok(upload.seal(&operator::caller()).await.map(drop)?)
@@ -250,7 +250,7 @@ impl FileBucket {
         self.sweep_and_tick_off(phase, None, &mut BTreeMap::new()).await
     }
 
-    /// Like `sweep`, but it keeps what a recovery may have lost. Of each file that lacks objects, the first such piece becomes a suspect.
+    /// Like `sweep`, but it keeps what a recovery may have lost. Of each file that lacks objects, the first such chunk becomes a suspect.
     pub async fn sweep_and_check(&self) -> Result<(), BucketError> {
         let mut listed = BTreeMap::new();
         let mut after = FileId::default();
@@ -265,8 +265,8 @@ impl FileBucket {
         self.sweep_and_tick_off(Phase::Filling, gap, &mut listed).await?;
 
         let mut suspects = 0;
-        for (copy, pieces) in listed {
-            let Some((number, _)) = (0..).zip(pieces).find(|(_, is_listed)| !is_listed) else { continue };
+        for (copy, chunks) in listed {
+            let Some((number, _)) = (0..).zip(chunks).find(|(_, is_listed)| !is_listed) else { continue };
             if suspects < SUSPECTS_MAX && !self.is_obsolete(copy).await? {
                 self.service.suspect(copy.id, number).await?;
                 suspects += 1;
@@ -288,7 +288,7 @@ impl FileBucket {
             for name in page.sizes.keys() {
                 // Objects with other names stay: they are not ours.
                 let Some((copy, number)) = parse_name(name) else { continue };
-                if let Some(is_listed) = listed.get_mut(&copy).and_then(|pieces| pieces.get_mut(number as usize)) {
+                if let Some(is_listed) = listed.get_mut(&copy).and_then(|chunks| chunks.get_mut(number as usize)) {
                     *is_listed = true;
                 }
                 files.entry(copy).or_default().push(format!("{}/{name}", self.folder));
@@ -299,7 +299,7 @@ impl FileBucket {
                 }
                 if phase == Phase::Emptying || self.is_obsolete(copy).await? {
                     let deletions = stream::iter(&names).map(|name| self.bucket.delete(name));
-                    deletions.buffer_unordered(PIECES_AT_ONCE).try_collect::<()>().await?;
+                    deletions.buffer_unordered(CHUNKS_AT_ONCE).try_collect::<()>().await?;
                 }
             }
             cursor = page.next;
@@ -316,7 +316,7 @@ impl FileBucket {
         Ok(folders)
     }
 
-    /// The folders in which the bucket keeps deleted pieces as versions.
+    /// The folders in which the bucket keeps deleted chunks as versions.
     pub async fn folders_with_versions(&self) -> Result<BTreeSet<String>, BucketError> {
         let mut folders = BTreeSet::new();
         for name in self.bucket.deleted_but_kept(FOLDER_PREFIX).await? {
@@ -330,8 +330,8 @@ impl FileBucket {
     }
 
     /// `None` if the file is removed.
-    pub async fn place(&self, id: FileId, number: u32) -> Result<Option<PiecePlace>, ServiceError> {
-        match self.service.read_as_operator(ReadPiece { id, number, is_operator: true }).await {
+    pub async fn place(&self, id: FileId, number: u32) -> Result<Option<ChunkLocation>, ServiceError> {
+        match self.service.read_as_operator(ReadFileChunk { id, number, is_operator: true }).await {
             Err(ServiceError::Operation(OperationError::Refused(Refusal::FileNotFound(_)))) => Ok(None),
             read => read.map(Some),
         }
@@ -340,9 +340,9 @@ impl FileBucket {
     /// An obsolete object is never needed again, because generations only grow.
     async fn is_obsolete(&self, copy: CopyName) -> Result<bool, ServiceError> {
         Ok(match self.place(copy.id, 0).await? {
-            Some(PiecePlace::Bucket(piece)) => copy.generation < piece.copy.generation,
-            Some(PiecePlace::Beside(piece)) => copy.generation <= piece.copy.generation,
-            Some(PiecePlace::Incomplete | PiecePlace::Store) => false,
+            Some(ChunkLocation::Bucket(chunk)) => copy.generation < chunk.copy.generation,
+            Some(ChunkLocation::Beside(chunk)) => copy.generation <= chunk.copy.generation,
+            Some(ChunkLocation::Incomplete | ChunkLocation::Store) => false,
             None => true,
         })
     }

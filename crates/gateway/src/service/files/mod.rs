@@ -11,8 +11,8 @@ use bucket::FileBucket;
 use bytes::Bytes;
 use lockstep_actors::files::{FileAnswer, FileRequest};
 use lockstep_chat::{
-    Caller, FileId, ImportAnswer, ImportQuery, PIECE_BYTES, Piece, PiecePlace, Proof, ReadFilePart, ReadImports,
-    ReadPiece, Refusal,
+    Caller, ChunkLocation, FILE_CHUNK_BYTES, FileChunk, FileId, ImportAnswer, ImportQuery, Proof, ReadFileChunk,
+    ReadFilePart, ReadImports, Refusal,
 };
 use lockstep_protocol::ids::Address;
 use lockstep_protocol::operation::OperationError;
@@ -23,7 +23,7 @@ use tokio::sync::{OnceCell, OwnedSemaphorePermit};
 use tokio::time::sleep;
 
 /// How long a transfer is retried while no data node takes part. A failover or a restart needs less.
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 const RETRY: Duration = Duration::from_millis(100);
 /// How often a slow request checks that its node is still wanted.
 const POLL: Duration = Duration::from_secs(1);
@@ -46,7 +46,7 @@ pub struct StoredFile {
     /// `None` for a caller without a proof.
     caller: Option<Caller>,
     id: FileId,
-    /// Keeps its connection from one piece to the next.
+    /// Keeps its connection from one chunk to the next.
     bucket: Rc<OnceCell<FileBucket>>,
 }
 
@@ -60,13 +60,13 @@ impl ClientService {
         self.file(Some(operator::caller()), id)
     }
 
-    /// Reads a piece from the nearest replica that has it intact. Without a permission check.
-    async fn fetch_piece(&self, piece: Piece) -> Result<Bytes, ServiceError> {
-        let end = Instant::now() + PATIENCE;
+    /// Reads a chunk from the nearest replica that has it intact. Without a permission check.
+    async fn fetch_chunk(&self, chunk: FileChunk) -> Result<Bytes, ServiceError> {
+        let end = Instant::now() + TIMEOUT;
         loop {
             let mut is_final = true;
             for replica in self.gateway.replicas().await {
-                let asked = self.gateway.ask_for_file(Some(replica.clone()), FileRequest::Get(piece));
+                let asked = self.gateway.ask_for_file(Some(replica.clone()), FileRequest::Get(chunk));
                 let answer = tokio::select! {
                     answer = asked => answer,
                     () = self.until_set_aside(&replica) => None,
@@ -77,7 +77,7 @@ impl ClientService {
                 }
             }
             if is_final || Instant::now() >= end {
-                return Err(refused(Refusal::FileUnreadable(piece.copy.id)));
+                return Err(refused(Refusal::FileUnreadable(chunk.copy.id)));
             }
             sleep(RETRY).await;
         }
@@ -99,31 +99,31 @@ impl StoredFile {
 
     /// Waits for the caller's earlier copies. Keep the result until this one is done.
     pub async fn turn_to_copy(&self) -> Option<OwnedSemaphorePermit> {
-        self.service.turns.of_copy(self.caller.as_ref()).await
+        self.service.fair_queues.of_copy(self.caller.as_ref()).await
     }
 
-    async fn place(&self, number: u32) -> Result<PiecePlace, ServiceError> {
-        let read = ReadPiece { id: self.id, number, is_operator: self.is_operator() };
+    async fn place(&self, number: u32) -> Result<ChunkLocation, ServiceError> {
+        let read = ReadFileChunk { id: self.id, number, is_operator: self.is_operator() };
         self.service.read(Asked(self.caller.clone(), read)).await
     }
 
-    /// Some bytes from `offset` on, at most a piece. `offset` must be a multiple of `PART_BYTES_MAX`, or follow the bytes
+    /// Some bytes from `offset` on, at most a chunk. `offset` must be a multiple of `PART_BYTES_MAX`, or follow the bytes
     /// of the last call. Each call checks the caller's rights again.
     pub async fn read_at(&self, offset: u32) -> Result<Bytes, ServiceError> {
         let mut missed = None;
         loop {
-            let place = self.place(offset / PIECE_BYTES).await?;
+            let place = self.place(offset / FILE_CHUNK_BYTES).await?;
             if let Some((_, failure)) = missed.take_if(|(before, _)| *before == place) {
                 return Err(failure);
             }
-            let rest = |mut bytes: Bytes| bytes.split_off(bytes.len().min((offset % PIECE_BYTES) as usize));
+            let rest = |mut bytes: Bytes| bytes.split_off(bytes.len().min((offset % FILE_CHUNK_BYTES) as usize));
             let read = match place {
-                PiecePlace::Beside(piece) => {
-                    let _turn = self.service.turns.of_piece(self.caller.as_ref()).await;
-                    self.service.fetch_piece(piece).await.map(rest)
+                ChunkLocation::Beside(chunk) => {
+                    let _turn = self.service.fair_queues.of_chunk(self.caller.as_ref()).await;
+                    self.service.fetch_chunk(chunk).await.map(rest)
                 }
-                PiecePlace::Bucket(piece) => self.read_moved(piece).await.map(rest),
-                PiecePlace::Incomplete | PiecePlace::Store => self.read_part(offset).await,
+                ChunkLocation::Bucket(chunk) => self.read_moved(chunk).await.map(rest),
+                ChunkLocation::Incomplete | ChunkLocation::Store => self.read_part(offset).await,
             };
             match read {
                 // The file may just have moved.
@@ -133,15 +133,15 @@ impl StoredFile {
         }
     }
 
-    /// After a failure, the job that fills the bucket reads the piece again, and tells the admins.
-    async fn read_moved(&self, piece: Piece) -> Result<Bytes, ServiceError> {
+    /// After a failure, the job that fills the bucket reads the chunk again, and tells the admins.
+    async fn read_moved(&self, chunk: FileChunk) -> Result<Bytes, ServiceError> {
         let read =
-            async { self.bucket.get_or_try_init(|| self.service.present_bucket()).await?.get_or_follow(piece).await };
+            async { self.bucket.get_or_try_init(|| self.service.present_bucket()).await?.get_or_follow(chunk).await };
         if let Ok(bytes) = read.await {
             return Ok(bytes);
         }
 
-        let _ = self.service.suspect(self.id, piece.number).await; // The next download tries again.
+        let _ = self.service.suspect(self.id, chunk.number).await; // The next download tries again.
         Err(refused(Refusal::FileUnreadable(self.id)))
     }
 
@@ -168,10 +168,10 @@ impl StoredFile {
     /// `None` for a complete file whose bytes an earlier release has put into the store.
     pub async fn upload(&self) -> Result<Option<Upload>, ServiceError> {
         Ok(match self.place(0).await? {
-            PiecePlace::Store => None,
-            PiecePlace::Incomplete => Some(Upload::new(self.service.clone(), self.id, None).by(self.caller.clone())),
-            PiecePlace::Beside(piece) | PiecePlace::Bucket(piece) => {
-                Some(Upload::new(self.service.clone(), self.id, Some(piece.copy)))
+            ChunkLocation::Store => None,
+            ChunkLocation::Incomplete => Some(Upload::new(self.service.clone(), self.id, None).by(self.caller.clone())),
+            ChunkLocation::Beside(chunk) | ChunkLocation::Bucket(chunk) => {
+                Some(Upload::new(self.service.clone(), self.id, Some(chunk.copy)))
             }
         })
     }

@@ -2,7 +2,7 @@
 //!
 //! A node that fails is left out, and fetches the rest from the others at the end. So an upload survives a failover.
 
-use super::{PATIENCE, POLL, RETRY, refused};
+use super::{POLL, RETRY, TIMEOUT, refused};
 use crate::error::ServiceError;
 use crate::headers::fresh_key;
 use crate::service::ClientService;
@@ -10,13 +10,13 @@ use bytes::{Bytes, BytesMut};
 use futures_util::future::join_all;
 use lockstep_actors::files::{FileAnswer, FileRequest};
 use lockstep_chat::{
-    AddFileText, Caller, CopyName, FILE_TEXT_BYTES_MAX, FileId, FileText, Manifest, PIECE_BYTES, PieceHash, Proof,
+    AddFileText, Caller, ChunkHash, CopyName, FILE_CHUNK_BYTES, FILE_TEXT_BYTES_MAX, FileId, FileText, Manifest, Proof,
     Refusal, SealFile,
 };
 use lockstep_parse::encodings;
 use lockstep_protocol::ids::Address;
 use lockstep_protocol::operation::{IdempotencyKey, OperationError, Receipt, ScopedKey};
-use lockstep_protocol::walls::{self, Wall};
+use lockstep_protocol::panic_boundaries::{self, PanicBoundary};
 use std::cell::RefCell;
 use std::collections::VecDeque;
 use std::pin::pin;
@@ -26,20 +26,20 @@ use tokio::task::JoinHandle;
 use tokio::time::sleep;
 
 /// With two, the links stay busy while a node writes the first one.
-const PIECES_IN_FLIGHT_MAX: usize = 2;
-/// Another upload of the same file may have overwritten a piece. Its seal then comes soon, and gives the true reason.
-const TRIES_WITH_LOST_PIECE: u128 = 20;
+const CHUNKS_IN_FLIGHT_MAX: usize = 2;
+/// Another upload of the same file may have overwritten a chunk. Its seal then comes soon, and gives the true reason.
+const TRIES_WITH_LOST_CHUNK: u128 = 20;
 
 /// Needs an actix thread.
 pub struct Upload {
     transfer: Rc<Transfer>,
-    /// The pieces wait for the turns of this caller.
+    /// The chunks wait for the turns of this caller.
     caller: Option<Caller>,
     manifest: Manifest,
     /// The bytes that the file has already. Nothing is sent then.
     sealed: Option<CopyName>,
-    /// The beginning of the next piece.
-    piece: BytesMut,
+    /// The beginning of the next chunk.
+    chunk: BytesMut,
     /// The beginning of the file, if it is a text.
     text: Option<FileText>,
     in_flight: VecDeque<JoinHandle<Result<(), ServiceError>>>,
@@ -48,7 +48,7 @@ pub struct Upload {
 struct Transfer {
     service: ClientService,
     id: FileId,
-    /// The nodes that have taken all pieces so far.
+    /// The nodes that have taken all chunks so far.
     receivers: RefCell<Vec<Address>>,
 }
 
@@ -72,16 +72,16 @@ fn without_colours(text: &str) -> String {
     plain
 }
 
-/// A task is outside of its request's wall, so it gets its own.
+/// A task is outside of its request's panic boundary, so it gets its own.
 fn spawn<T: 'static>(
     work: impl Future<Output = Result<T, ServiceError>> + 'static,
 ) -> JoinHandle<Result<T, ServiceError>> {
     actix_rt::spawn(async move {
         let work = pin!(async move {
-            walls::plant("transfer", &());
+            panic_boundaries::plant("transfer", &());
             work.await
         });
-        Wall::Request
+        PanicBoundary::Request
             .around(work)
             .await
             .unwrap_or(Err(ServiceError::Internal("a bug has ended the transfer of this file")))
@@ -95,7 +95,7 @@ impl Upload {
             manifest: Manifest { id, bytes: 0, hashes: Vec::new(), generation: 0 },
             caller: None,
             sealed,
-            piece: BytesMut::new(),
+            chunk: BytesMut::new(),
             text: None,
             in_flight: VecDeque::new(),
         }
@@ -116,27 +116,27 @@ impl Upload {
     /// Takes the next bytes of the file. Waits while the nodes are behind.
     pub async fn add(&mut self, mut bytes: &[u8]) -> Result<(), ServiceError> {
         while let Some(taken) = bytes
-            .split_off(..bytes.len().min(PIECE_BYTES as usize - self.piece.len()))
+            .split_off(..bytes.len().min(FILE_CHUNK_BYTES as usize - self.chunk.len()))
             .filter(|taken| !taken.is_empty())
         {
-            self.piece.extend_from_slice(taken);
-            if self.piece.len() == PIECE_BYTES as usize {
-                self.end_piece().await?;
+            self.chunk.extend_from_slice(taken);
+            if self.chunk.len() == FILE_CHUNK_BYTES as usize {
+                self.end_chunk().await?;
             }
         }
         Ok(())
     }
 
-    async fn end_piece(&mut self) -> Result<(), ServiceError> {
-        let bytes = std::mem::take(&mut self.piece).freeze();
-        let number = self.manifest.bytes / PIECE_BYTES;
+    async fn end_chunk(&mut self) -> Result<(), ServiceError> {
+        let bytes = std::mem::take(&mut self.chunk).freeze();
+        let number = self.manifest.bytes / FILE_CHUNK_BYTES;
         if number == 0 && self.manifest.generation == 0 {
             self.text = searchable_text(&bytes);
         }
         self.manifest.bytes = self.manifest.bytes.saturating_add(u32::try_from(bytes.len()).unwrap_or(u32::MAX));
-        self.manifest.hashes.push(PieceHash::of(&bytes));
+        self.manifest.hashes.push(ChunkHash::of(&bytes));
         if self.sealed.is_none() {
-            self.wait_until_in_flight(PIECES_IN_FLIGHT_MAX - 1).await?;
+            self.wait_until_in_flight(CHUNKS_IN_FLIGHT_MAX - 1).await?;
             self.in_flight.push_back(spawn(self.transfer.clone().put(number, bytes, self.caller.clone())));
         }
         Ok(())
@@ -154,8 +154,8 @@ impl Upload {
     /// Returns when every replica has flushed the file. Fails with `KeyReused` if the file has other bytes already. There
     /// is no receipt if it had the same bytes.
     pub async fn seal(mut self, caller: &Caller) -> Result<Option<Receipt>, ServiceError> {
-        if !self.piece.is_empty() {
-            self.end_piece().await?;
+        if !self.chunk.is_empty() {
+            self.end_chunk().await?;
         }
         self.wait_until_in_flight(0).await?;
         let receipt = match self.sealed {
@@ -201,7 +201,7 @@ impl Transfer {
     async fn ask_all(&self, nodes: &[Address], request: &FileRequest) -> Vec<Option<FileAnswer>> {
         let until_left_out = async |node| {
             let mut seen_at = Instant::now();
-            while seen_at.elapsed() < PATIENCE {
+            while seen_at.elapsed() < TIMEOUT {
                 sleep(POLL).await;
                 match self.targets().await {
                     Some(targets) if targets.contains(node) => seen_at = Instant::now(),
@@ -219,11 +219,11 @@ impl Transfer {
         join_all(nodes.iter().map(ask)).await
     }
 
-    /// Succeeds when at least one node has the piece.
+    /// Succeeds when at least one node has the chunk.
     async fn put(self: Rc<Self>, number: u32, bytes: Bytes, caller: Option<Caller>) -> Result<(), ServiceError> {
-        let _turn = self.service.turns.of_piece(caller.as_ref()).await;
+        let _turn = self.service.fair_queues.of_chunk(caller.as_ref()).await;
         let request = FileRequest::Put { id: self.id, number, bytes };
-        let end = Instant::now() + PATIENCE;
+        let end = Instant::now() + TIMEOUT;
         while Instant::now() < end {
             if self.receivers.borrow().is_empty() {
                 let targets = self.targets().await.unwrap_or_default();
@@ -255,10 +255,10 @@ impl Transfer {
     }
 
     /// The first try names no holder, so it only checks rights and room. A node must keep each copy that it has flushed.
-    /// The time of the transfers does not count towards the patience.
+    /// The time of the transfers does not count towards the timeout.
     async fn seal(self: Rc<Self>, manifest: Manifest, caller: Caller) -> Result<Receipt, ServiceError> {
         let mut holders = Box::default();
-        for tries in 0..PATIENCE.as_millis() / RETRY.as_millis() {
+        for tries in 0..TIMEOUT.as_millis() / RETRY.as_millis() {
             if let Some(receipt) = self.write_seal(&manifest, holders, &caller).await? {
                 return Ok(receipt);
             }
@@ -270,7 +270,7 @@ impl Transfer {
             let answers = self.ask_all(&targets, &request).await;
             self.require_space(&targets, &answers).await?;
             let is_lost = answers.iter().all(|answer| matches!(answer, Some(FileAnswer::Lacks { .. })));
-            if is_lost && !answers.is_empty() && tries >= TRIES_WITH_LOST_PIECE {
+            if is_lost && !answers.is_empty() && tries >= TRIES_WITH_LOST_CHUNK {
                 break; // Only the client can help.
             }
             holders = answers.into_iter().flatten().filter_map(FileAnswer::holder).collect();

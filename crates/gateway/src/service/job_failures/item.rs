@@ -26,7 +26,7 @@ impl Item {
         }
     }
 
-    /// The item counts towards this user's share of the list.
+    /// The item counts towards this user's quota of the list.
     pub(super) fn owner(&self) -> Option<&UserName> {
         match self {
             Self::Timer { user, .. } => user.as_ref(),

@@ -1,12 +1,12 @@
-//! The setbacks as one gateway knows them, and the wall around each item of a job.
+//! The job failures as one gateway knows them, and the panic boundary around each item of a job.
 
-use super::{Edit, Item, Setbacks};
+use super::{Edit, Item, JobFailures};
 use crate::error::ServiceError;
 use crate::service::ClientService;
 use lockstep_actors::wall_clock::now;
 use lockstep_parse::instants::DAY_US;
 use lockstep_protocol::operation::OperationError;
-use lockstep_protocol::walls::{self, Panicked, Wall, lock_cache};
+use lockstep_protocol::panic_boundaries::{self, PanicBoundary, Panicked, lock_cache};
 use std::collections::BTreeMap;
 use std::pin::pin;
 use std::sync::{Arc, Mutex};
@@ -23,8 +23,8 @@ pub struct Ledger(Arc<Mutex<State>>);
 
 #[derive(Default)]
 struct State {
-    /// The last reading of the vault, with `unsaved` applied.
-    known: Setbacks,
+    /// The last reading of the cluster metadata, with `unsaved` applied.
+    known: JobFailures,
     unsaved: Vec<Edit>,
     failing: BTreeMap<&'static str, Failing>,
 }
@@ -48,7 +48,7 @@ pub fn bug_apart<T>(result: Result<T, ServiceError>) -> Result<Result<T, Service
 }
 
 impl Ledger {
-    /// Handles one item within a wall, and once more after a panic. `None` if the item is set aside.
+    /// Handles one item within a panic boundary, and once more after a panic. `None` if the item is set aside.
     ///
     /// `work` must leave no state of its job half changed.
     pub async fn attempt<T>(&self, item: &Item, mut work: impl AsyncFnMut() -> Result<T, Panicked>) -> Option<T> {
@@ -58,10 +58,10 @@ impl Ledger {
 
         for _ in 0..TRIES {
             let one_try = pin!(async {
-                walls::plant("item", item);
+                panic_boundaries::plant("item", item);
                 work().await
             });
-            if let Ok(done) = Wall::Job.try_around(one_try).await {
+            if let Ok(done) = PanicBoundary::Job.try_around(one_try).await {
                 return Some(done);
             }
         }
@@ -70,7 +70,7 @@ impl Ledger {
         None
     }
 
-    /// False for an item beyond its owner's share of the list.
+    /// False for an item beyond its owner's quota of the list.
     pub fn has(&self, item: &Item) -> bool {
         lock_cache(&self.0).known.has(item)
     }
@@ -117,8 +117,8 @@ impl Ledger {
         lasting.map(|(subject, failing)| ((*subject).to_owned(), failing.cause.clone())).collect()
     }
 
-    /// Takes over the record of the vault, which includes the first `saved` edits.
-    fn follow(&self, mut stored: Setbacks, saved: usize) {
+    /// Takes over the record of the cluster metadata, which includes the first `saved` edits.
+    fn follow(&self, mut stored: JobFailures, saved: usize) {
         let mut state = lock_cache(&self.0);
         let saved = saved.min(state.unsaved.len());
         state.unsaved.drain(..saved);
@@ -129,18 +129,18 @@ impl Ledger {
 }
 
 impl ClientService {
-    /// Merges the ledger with `stored`, a fresh reading of the vault. The failures of `left_out` are not stored.
-    pub async fn share_setbacks(
+    /// Merges the ledger with `stored`, a fresh reading of the cluster metadata. The failures of `left_out` are not stored.
+    pub async fn merge_job_failures(
         &self,
         gateway: &str,
-        stored: &Setbacks,
+        stored: &JobFailures,
         left_out: &[&str],
     ) -> Result<(), ServiceError> {
-        let edits = lock_cache(&self.setbacks.0).unsaved.clone();
-        let mut failures = self.setbacks.lasting(Instant::now());
+        let edits = lock_cache(&self.job_failures.0).unsaved.clone();
+        let mut failures = self.job_failures.lasting(Instant::now());
         failures.retain(|subject, _| !left_out.contains(&subject.as_str()));
 
-        let merge = |all: &mut Setbacks| {
+        let merge = |all: &mut JobFailures| {
             all.apply(&edits);
             all.items.retain(|one| now().0.saturating_sub(one.at.0) < ITEM_KEPT_US);
             all.failures.insert(gateway.to_owned(), failures.clone());
@@ -149,10 +149,10 @@ impl ClientService {
         };
         let mut merged = merge(&mut stored.clone());
         if merged != *stored {
-            merged = self.change_vault(merge).await?;
+            merged = self.change_metadata(merge).await?;
         }
 
-        self.setbacks.follow(merged, edits.len());
+        self.job_failures.follow(merged, edits.len());
         Ok(())
     }
 }
@@ -192,7 +192,7 @@ mod tests {
         assert_eq!((tried(&ledger, &post, 2), take()), ((2, false), None));
 
         let json = serde_json::to_vec(&lock_cache(&ledger.0).known).expect("JSON");
-        let mut stored: Setbacks = serde_json::from_slice(&json).expect("a record");
+        let mut stored: JobFailures = serde_json::from_slice(&json).expect("a record");
         stored.retry_all();
         ledger.follow(stored.clone(), 2);
         assert_eq!((tried(&ledger, &mail("ada", 1), 0), take()), ((1, true), Some(post)));

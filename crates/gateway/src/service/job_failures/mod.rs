@@ -1,6 +1,6 @@
 //! The work that has failed twice in a row: the items that jobs have set aside, and the jobs and services that fail.
 //!
-//! A gateway notes both in its `Ledger`. Each round of the job `problems` merges that with the record in the vault.
+//! A gateway notes both in its `Ledger`. Each round of the job `problems` merges that with the record in the cluster metadata.
 //! So work that succeeds causes no read and no write.
 
 mod item;
@@ -9,8 +9,8 @@ mod ledger;
 pub use item::Item;
 pub use ledger::{Ledger, bug_apart};
 
-use super::vault::Vaulted;
-use lockstep_chat::VaultName;
+use super::metadata::ClusterMetadata;
+use lockstep_chat::MetadataName;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -31,14 +31,14 @@ pub struct SetAside {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Setbacks {
+pub struct JobFailures {
     pub items: Vec<SetAside>,
     /// The causes by gateway, and then by job or service.
     failures: BTreeMap<String, BTreeMap<String, String>>,
 }
 
-impl Vaulted for Setbacks {
-    const NAME: VaultName = VaultName::Setbacks;
+impl ClusterMetadata for JobFailures {
+    const NAME: MetadataName = MetadataName::JobFailures;
 }
 
 #[derive(Clone)]
@@ -47,7 +47,7 @@ enum Edit {
     Remove(Item),
 }
 
-impl Setbacks {
+impl JobFailures {
     /// One cause for each job or service that fails at one of these gateways.
     pub fn failures_at(&self, gateways: &BTreeSet<String>) -> BTreeMap<&str, &str> {
         let all = gateways.iter().filter_map(|gateway| self.failures.get(gateway)).flatten();

@@ -19,10 +19,10 @@ const REST_MAX: Duration = Duration::from_millis(250);
 
 /// The most conversations with a queued move of one reader.
 pub const QUEUED_MAX: usize = 1_000;
-/// Beyond this many queued moves in all, or of its user, a reader may queue only `SHARE`.
+/// Beyond this many queued moves in all, or of its user, a reader may queue only `QUOTA`.
 const CROWDED: usize = 100_000;
 const CROWDED_BY_USER: usize = 2 * QUEUED_MAX;
-const SHARE: usize = 20;
+const QUOTA: usize = 20;
 const READERS_MAX: usize = 100_000;
 /// The most requests of one reader that wait for their answer.
 const WAITING_MAX: usize = 64;
@@ -78,7 +78,7 @@ impl Queue {
     ) -> Option<oneshot::Receiver<Results>> {
         let user = reader.user.clone();
         let of_user = self.moves_of_user.get(&user).copied().unwrap_or_default();
-        let own_max = if self.moves < CROWDED && of_user < CROWDED_BY_USER { QUEUED_MAX } else { SHARE };
+        let own_max = if self.moves < CROWDED && of_user < CROWDED_BY_USER { QUEUED_MAX } else { QUOTA };
         if !self.has(&reader) {
             if moves.len() > own_max || self.readers.len() >= READERS_MAX {
                 return None;

@@ -13,7 +13,7 @@ use std::fmt;
 use std::time::Duration;
 
 /// How many findings are listed. All are counted.
-const TOLD_MAX: usize = 20;
+const REPORTED_MAX: usize = 20;
 /// A gateway decides that a silence has ended, and the primary dates the entry. Their readings may be rounded differently.
 const CLOCK_SLACK: Duration = Duration::from_secs(1);
 
@@ -197,7 +197,7 @@ impl Escalations {
             Flaw::Strange => self.strange += 1,
         }
 
-        if self.told.len() < TOLD_MAX {
+        if self.told.len() < REPORTED_MAX {
             self.told.push(format!("{subject}: {text}"));
         }
     }

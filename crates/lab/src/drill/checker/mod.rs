@@ -53,11 +53,11 @@ use contents::Posts;
 use std::collections::BTreeMap;
 
 /// How many violations are listed. One is enough to fail.
-const TOLD_MAX: usize = 20;
+const REPORTED_MAX: usize = 20;
 
 #[derive(Debug, Default)]
 pub struct Verdict {
-    /// The simplest first, at most [`TOLD_MAX`].
+    /// The simplest first, at most [`REPORTED_MAX`].
     pub violations: Vec<Violation>,
     /// The number of all violations.
     pub found: usize,
@@ -74,7 +74,7 @@ impl Verdict {
     fn add(&mut self, violations: impl IntoIterator<Item = Violation>) {
         for violation in violations {
             self.found += 1;
-            if self.violations.len() < TOLD_MAX {
+            if self.violations.len() < REPORTED_MAX {
                 self.violations.push(violation);
             }
         }

@@ -18,9 +18,9 @@ pub fn check(calls: &[ClientRequest]) -> Vec<Violation> {
     view.into_iter().chain(index).collect()
 }
 
-type Told = (usize, Moment, Moment, Receipt);
+type Observed = (usize, Moment, Moment, Receipt);
 
-fn fell(told: &[Told], what: &str, number: impl Fn(Receipt) -> u64) -> Option<Violation> {
+fn fell(told: &[Observed], what: &str, number: impl Fn(Receipt) -> u64) -> Option<Violation> {
     let (mut by_call, mut by_return): (Vec<_>, Vec<_>) = (told.iter().collect(), told.iter().collect());
     by_call.sort_by_key(|(_, called, ..)| *called);
     by_return.sort_by_key(|(_, _, returned, _)| *returned);

@@ -22,9 +22,9 @@ use std::time::Instant;
 
 const AUTHOR: &str = "drill-scribe";
 /// How many violations are listed. All are counted.
-const TOLD_MAX: usize = 20;
+const REPORTED_MAX: usize = 20;
 
-/// The users that need an account in a closed cluster.
+/// The users that need an account in a cluster with accounts.
 pub fn names() -> Vec<String> {
     vec![AUTHOR.to_owned(), READER.to_owned(), inbox::OWNER.to_owned()]
 }
@@ -259,7 +259,7 @@ impl Scribe {
                 let Request { method, path, .. } = request;
                 self.found.violations += 1;
                 self.found.told.push(format!("{method} {path} through gateway {}: {why}", gateway + 1));
-                self.found.told.truncate(TOLD_MAX);
+                self.found.told.truncate(REPORTED_MAX);
             }
         }
     }

@@ -11,7 +11,7 @@ use std::sync::{Arc, mpsc};
 use std::time::Duration;
 
 const FRAME: [u8; 4] = [0, 2, 7, 7];
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 const NEVER: Duration = Duration::from_secs(3_600);
 
 /// The port has its own thread, so a test may block.
@@ -66,7 +66,7 @@ impl Fixture {
     /// Returns the ends of the browser and of the process.
     fn call(&self) -> (TcpStream, TcpStream) {
         let browser = self.send(&FRAME);
-        let process = self.copies.recv_timeout(PATIENCE).expect("a copy");
+        let process = self.copies.recv_timeout(TIMEOUT).expect("a copy");
         assert_eq!(read(&process, 4), FRAME);
         (browser, process)
     }
@@ -81,7 +81,7 @@ async fn hold(holds: mpsc::Sender<()>) -> HttpResponse {
 /// Returns fewer bytes only at the end of the stream.
 fn read(stream: &TcpStream, count: u64) -> Vec<u8> {
     let mut bytes = Vec::new();
-    stream.set_read_timeout(Some(PATIENCE)).expect("a timeout");
+    stream.set_read_timeout(Some(TIMEOUT)).expect("a timeout");
     stream.take(count).read_to_end(&mut bytes).expect("bytes, or the end");
     bytes
 }
@@ -143,7 +143,7 @@ fn a_graceful_stop_ends_the_copies_before_the_requests() {
         let (browser, process) = port.call();
         passes(&process, &browser);
         let _request = port.send(b"GET /held HTTP/1.1\r\nHost: test\r\n\r\n");
-        port.held.recv_timeout(PATIENCE).expect("the request runs");
+        port.held.recv_timeout(TIMEOUT).expect("the request runs");
 
         assert!(futures_util::FutureExt::now_or_never(port.server.stop()).is_none());
 

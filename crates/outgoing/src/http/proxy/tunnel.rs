@@ -12,7 +12,7 @@ use tokio::net::{TcpStream, lookup_host};
 use tokio::time::timeout;
 
 /// Below the timeout of a request, so that the fault names the proxy.
-const PATIENCE: Duration = Duration::from_secs(8);
+const TIMEOUT: Duration = Duration::from_secs(8);
 const HEAD_BYTES_MAX: u64 = 16 << 10;
 
 impl Proxy {
@@ -33,7 +33,7 @@ impl Proxy {
         head.push_str("\r\n");
 
         let mut stream = self.connect(is_background).await?;
-        let answer = timeout(PATIENCE, exchange(&mut stream, &head)).await;
+        let answer = timeout(TIMEOUT, exchange(&mut stream, &head)).await;
         let silent = || format!("{self} gives no HTTP answer for {target}; check its log, and outgoing.proxy");
         let status = answer.ok().flatten().ok_or_else(|| io::Error::other(silent()))?;
 

@@ -66,7 +66,7 @@ pub fn with_tail<K: ReadKv>(kv: &K) -> Result<impl ReadKv + '_, StorageError> {
     let mut replay = Replay { kv, writes: BTreeMap::new() };
 
     for LogRecord { entry, .. } in checked_tail(kv, &LogTable::find(kv, state.index)?, &state)? {
-        let attempt = store::within_wall(kv, || replay.attempt(&entry, marks.of(&entry)));
+        let attempt = store::within_boundary(kv, || replay.attempt(&entry, marks.of(&entry)));
         let Some(applied) = attempt.unwrap_or(Ok(None))? else { break };
         replay.keep(applied);
     }

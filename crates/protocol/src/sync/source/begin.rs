@@ -91,12 +91,12 @@ impl Source {
     pub(super) fn on_compared(&mut self, commit: (Index, Hash), read: &LogRange, out: &mut Effects) {
         let Some(session) = &mut self.session else { return };
         // A log that no longer reaches back to the joiner's entry has no hash, and shows nothing.
-        let can_tell = read.hash.is_some() || read.applied < commit.0;
+        let can_notify = read.hash.is_some() || read.applied < commit.0;
 
         if read.hash == Some(commit.1) {
             session.after = commit.0;
             self.ask_accepted(SyncFrom::Log(commit.0), out);
-        } else if can_tell {
+        } else if can_notify {
             self.abort_session("its history has diverged", Some(SyncRefusal::Diverged(commit.0)), out);
         } else {
             session.phase = Phase::Pinning;
@@ -116,7 +116,7 @@ impl Source {
         let (Some(session), Some(view)) = (&mut self.session, self.serving) else { return };
         assert!(!session.is_open(), "the start of a session is fixed once `SyncOk` is sent (R-18)");
         session.phase = Phase::AskingAccepted(start);
-        out.tell(Note::AskAccepted { view, session: session.id });
+        out.notify(Note::AskAccepted { view, session: session.id });
     }
 
     pub fn on_has_accepted(&mut self, now: Now, view: ViewNumber, id: SessionId, accepted: bool, out: &mut Effects) {
@@ -126,7 +126,7 @@ impl Source {
         if accepted {
             let reasons = vec![Reason::Unfinished { voter: self.setup.me.voter.clone() }];
             self.abort_session("the next view is half decided", Some(SyncRefusal::NotPrimary), out);
-            out.tell(Note::ChangeView { view, reasons });
+            out.notify(Note::ChangeView { view, reasons });
             return;
         }
         assert!(self.adding.is_none(), "a joiner drops no data that a proposed view relies on (R-18)");

@@ -19,7 +19,7 @@ impl Source {
                 session.ask(Fetch::Entries(session.after), self.setup.limits.chunk_bytes, out);
             }
             (Some(session), _) if session.holds(self.serving) => {} // A repeated grant.
-            (Some(_) | None, _) => out.tell(Note::Release { owner }), // The lock is no longer wanted.
+            (Some(_) | None, _) => out.notify(Note::Release { owner }), // The lock is no longer wanted.
         }
     }
 
@@ -55,12 +55,12 @@ impl Source {
         let locked_at = session.locked_at().unwrap_or(now.elapsed);
         assert!(self.adding.is_none(), "one replica joins at a time (R-22)");
         self.adding = Some(Adding { view, peer: peer.clone(), owner, nudge_at });
-        out.tell(Note::AddReplica { view, peer, locked_at });
+        out.notify(Note::AddReplica { view, peer, locked_at });
     }
 
     pub fn on_add_failed(&mut self, now: Now, view: ViewNumber, peer: &Peer, out: &mut Effects) {
         let Some(adding) = self.adding.take_if(|adding| adding.view == view && adding.peer == *peer) else { return };
-        out.tell(Note::Release { owner: adding.owner });
+        out.notify(Note::Release { owner: adding.owner });
         if let Some(session) = self.session.as_mut().filter(|session| session.owner() == adding.owner) {
             session.lock = Lock::Free { retry_at: now.elapsed.plus(self.setup.timing.lock_timeout_ms) };
         }

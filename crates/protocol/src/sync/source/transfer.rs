@@ -133,7 +133,7 @@ impl Source {
             session.acquisition = self.acquisitions;
             session.lock = Lock::Waiting { until: now.elapsed.plus(self.setup.timing.lock_timeout_ms) };
             let locks = vec![(Resource::Store, Mode::Shared)];
-            return out.tell(Note::Acquire { owner: session.owner(), locks });
+            return out.notify(Note::Acquire { owner: session.owner(), locks });
         }
         if is_slow && !has_single_copy {
             // The joiner itself is slow, so pausing writes would not help it.
@@ -163,13 +163,13 @@ impl Source {
         let longer = (*pace_ms * 2).clamp(PACE_FIRST_MS, PACE_MAX_MS);
         if session.stalled_rounds >= rounds_max && longer != *pace_ms {
             *pace_ms = longer;
-            out.tell(Note::Pace { delay_ms: longer });
+            out.notify(Note::Pace { delay_ms: longer });
         }
     }
 
     pub(super) fn end_pace(pace_ms: &mut u64, out: &mut Effects) {
         if std::mem::take(pace_ms) > 0 {
-            out.tell(Note::Pace { delay_ms: 0 });
+            out.notify(Note::Pace { delay_ms: 0 });
         }
     }
 }

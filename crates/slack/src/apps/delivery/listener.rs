@@ -8,11 +8,11 @@ use crate::methods::{envelopes, events};
 use lockstep_chat::events::ACCOUNTS;
 use lockstep_chat::{ChannelName, Reach, ReadAccess, ReadApps, ReadJobs, ReadJoinTimes, Restrictions};
 use lockstep_gateway::job::due_event;
-use lockstep_gateway::service::setbacks::Item;
+use lockstep_gateway::service::job_failures::Item;
 use lockstep_gateway::state::ClientApi;
 use lockstep_protocol::feed::{Change, FeedEvent};
 use lockstep_protocol::ids::{Index, Timestamp};
-use lockstep_protocol::walls::Panicked;
+use lockstep_protocol::panic_boundaries::Panicked;
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -126,7 +126,7 @@ impl<'a> Listener<'a> {
 
         let events = self.confirmed_events(&change).await;
         if events.is_err() {
-            self.api.service.setbacks.set_aside(self.item(&change));
+            self.api.service.job_failures.set_aside(self.item(&change));
         }
         events.ok()
     }
@@ -147,7 +147,7 @@ impl<'a> Listener<'a> {
             Err(error) if error.code == "internal_error" => Err(Panicked),
             rendered => Ok(rendered),
         };
-        self.api.service.setbacks.attempt(&self.item(change), once).await.unwrap_or(Ok(Vec::new()))
+        self.api.service.job_failures.attempt(&self.item(change), once).await.unwrap_or(Ok(Vec::new()))
     }
 
     async fn render(&self, change: &FeedEvent) -> Result<Vec<Event>, SlackError> {

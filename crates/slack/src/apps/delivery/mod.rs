@@ -1,6 +1,6 @@
 //! The job that delivers events. The holder of its lease runs one `worker` for each app, and stores their progress.
 //!
-//! Reading order: `retries`, `queue` and `turns` (when an event comes), `backlog`, `cursors`, `window` and `listener` (where it
+//! Reading order: `retries`, `queue` and `scheduler` (when an event comes), `backlog`, `cursors`, `window` and `listener` (where it
 //! comes from), `late` (where it waits), `breaker`, `dispatcher` and `http` (to an address), `socket` (to a socket).
 
 mod backlog;
@@ -12,18 +12,18 @@ mod late;
 mod listener;
 pub(crate) mod queue;
 pub(crate) mod retries;
+mod scheduler;
 mod socket;
-mod turns;
 mod window;
 mod worker;
 
 use actix_web::web;
 use lockstep_chat::{AppProgress, JobName, ReadApps, SaveAppProgress, StoredApp};
 use lockstep_gateway::job::lease::{Lease, Lost};
-use lockstep_gateway::job::{Job, JobError, PANIC_PAUSE, Runner, Schedule, Turn};
+use lockstep_gateway::job::{Job, JobContext, JobError, PANIC_PAUSE, Runner, Schedule};
 use lockstep_gateway::state::ClientApi;
 use lockstep_protocol::ids::{Index, Timestamp};
-use lockstep_protocol::walls::Wall;
+use lockstep_protocol::panic_boundaries::PanicBoundary;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::pin::pin;
@@ -52,9 +52,9 @@ impl Job for AppsJob {
     const RUNNER: Runner = Runner::Lease(JobName::Apps);
     const SCHEDULE: Schedule = Schedule::Always;
 
-    async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
-        let lease = turn.lease()?;
-        let mut workers = Workers { api: turn.api, lease, running: BTreeMap::new() };
+    async fn run(&mut self, context: &JobContext<'_>) -> Result<(), JobError> {
+        let lease = context.lease()?;
+        let mut workers = Workers { api: context.api, lease, running: BTreeMap::new() };
 
         loop {
             workers.save().await?;
@@ -64,11 +64,11 @@ impl Job for AppsJob {
     }
 }
 
-/// Each app has a wall of its own. After a panic, it goes on from the progress that its worker last reported.
+/// Each app has a panic boundary of its own. After a panic, it goes on from the progress that its worker last reported.
 async fn deliver(api: web::Data<ClientApi>, app: StoredApp, progress: Rc<RefCell<AppProgress>>, lease: Timestamp) {
     let worker = || AppWorker::new(api.clone(), app.record.clone().into(), progress.clone());
 
-    while Wall::Job.around(pin!(worker().run(app.is_active, lease))).await.is_err() {
+    while PanicBoundary::Job.around(pin!(worker().run(app.is_active, lease))).await.is_err() {
         tokio::time::sleep(PANIC_PAUSE).await;
     }
 }

@@ -3,7 +3,7 @@
 //! Not here: the pauses (`retries.rs`), and whether the app can take a try now (`breaker.rs`, `../unacknowledged.rs`).
 
 use super::retries::{Reason, RetryState, Stage};
-use super::turns::Turns;
+use super::scheduler::Scheduler;
 use lockstep_chat::{ChannelName, UserName};
 use lockstep_gateway::limits::fair_map::FairMap;
 use lockstep_protocol::feed::FeedEvent;
@@ -14,11 +14,11 @@ use std::time::{Duration, Instant};
 
 /// Reading stops at this many unfinished events.
 pub(crate) const EVENTS_MAX: usize = 25_000;
-/// From this many unfinished events on, each conversation has only its share. So a failing one cannot fill the queue.
+/// From this many unfinished events on, each conversation has only its quota. So a failing one cannot fill the queue.
 const CROWDED: usize = 20_000;
-const SHARE: usize = 50;
+const QUOTA: usize = 50;
 /// A user's part of the places beyond `CROWDED`, in all conversations together, and of the late events.
-const SHARE_OF_USER: usize = 1_000;
+const USER_QUOTA: usize = 1_000;
 /// Beyond this many late events, some are given up. Bolt never acknowledges an event without a listener.
 const LATE_MAX: usize = 10_000;
 /// Even then an event stays late for this time, so that a short fault of a busy app loses nothing.
@@ -62,12 +62,12 @@ pub(crate) struct Queue {
     added: u64,
     /// How many events each conversation has, late ones included.
     counts: HashMap<ChannelName, usize>,
-    /// The events that have entered a crowded queue within the share of their conversation.
+    /// The events that have entered a crowded queue within the quota of their conversation.
     reserve: FairMap<UserName, u64, ()>,
     /// For each stage: the times of the next tries, with the events' numbers.
     due: [BTreeSet<(Instant, u64)>; 3],
     /// The events that are not late. None if no event waits for an earlier one, because a socket keeps their order.
-    turns: Option<Turns>,
+    scheduler: Option<Scheduler>,
     /// When each late event became late.
     late: FairMap<UserName, u64, Instant>,
     /// The numbers of the late events that the store lacks.
@@ -79,7 +79,7 @@ pub(crate) struct Queue {
 impl Queue {
     /// A queue in which an event waits for the earlier ones of its conversation, unless those are late.
     pub(super) fn by_conversation() -> Self {
-        Self { turns: Some(Turns::default()), ..Self::default() }
+        Self { scheduler: Some(Scheduler::default()), ..Self::default() }
     }
 
     pub(crate) fn count(&self) -> usize {
@@ -87,15 +87,15 @@ impl Queue {
     }
 
     pub(super) fn is_full(&self) -> bool {
-        self.count() >= EVENTS_MAX || self.turns.as_ref().is_some_and(Turns::is_full)
+        self.count() >= EVENTS_MAX || self.scheduler.as_ref().is_some_and(Scheduler::is_full)
     }
 
     pub(super) fn has_space(&self, conversation: &ChannelName, user: &UserName) -> bool {
-        self.count() < CROWDED || (self.is_below_share(conversation) && self.reserve.count_of(user) < SHARE_OF_USER)
+        self.count() < CROWDED || (self.is_below_quota(conversation) && self.reserve.count_of(user) < USER_QUOTA)
     }
 
-    fn is_below_share(&self, conversation: &ChannelName) -> bool {
-        self.counts.get(conversation).is_none_or(|count| *count < SHARE)
+    fn is_below_quota(&self, conversation: &ChannelName) -> bool {
+        self.counts.get(conversation).is_none_or(|count| *count < QUOTA)
     }
 
     /// Whether each event has a time for its next try, so that no try is under way.
@@ -132,7 +132,7 @@ impl Queue {
 
     fn insert(&mut self, number: u64, pending: Pending) {
         let event = &pending.change.event;
-        if self.count() >= CROWDED && self.is_below_share(event.change.channel()) {
+        if self.count() >= CROWDED && self.is_below_quota(event.change.channel()) {
             self.reserve.insert(event.user.clone(), number, ());
         }
 
@@ -143,8 +143,8 @@ impl Queue {
 
     pub(crate) fn add(&mut self, Event { id, payload, change }: Event, now: Instant) {
         let Some(number) = self.next_number(id) else { return };
-        let begins = match &mut self.turns {
-            Some(turns) => turns.enter(number, change.event.change.channel(), &change.event.user),
+        let begins = match &mut self.scheduler {
+            Some(scheduler) => scheduler.enter(number, change.event.change.channel(), &change.event.user),
             None => true,
         };
 
@@ -217,7 +217,7 @@ impl Queue {
     /// Lets the next events of the conversation and of the user begin.
     fn leave_conversation(&mut self, number: u64, now: Instant) -> Option<()> {
         let channel = self.events.get(&number)?.change.event.change.channel();
-        for next in self.turns.as_mut()?.leave(number, channel) {
+        for next in self.scheduler.as_mut()?.leave(number, channel) {
             self.schedule(next, Some((Stage::First, now)));
         }
         Some(())
@@ -255,7 +255,7 @@ impl Queue {
         }
 
         let oldest = if count - self.late.count_of_largest() > LATE_MAX { self.late.oldest() } else { None };
-        let mut candidates = self.late.next_to_drop(SHARE_OF_USER).into_iter().chain(oldest).copied();
+        let mut candidates = self.late.next_to_drop(USER_QUOTA).into_iter().chain(oldest).copied();
         let number =
             candidates.find(|number| self.late.get(number).is_some_and(|since| now >= *since + LATE_FOR_MIN))?;
         self.events.get(&number).map(|event| event.id)

@@ -1,24 +1,24 @@
 //! Decides which events may begin over HTTP. It knows an event by its number in the queue.
 //!
-//! An event waits for the earlier ones of its conversation. Then it needs one of the places of the user who has caused it.
-//! Reading stops only when all places are taken, which one user cannot do.
+//! An event waits for the earlier ones of its conversation. Then it needs one of the slots of the user who has caused it.
+//! Reading stops only when all slots are taken, which one user cannot do.
 
 use lockstep_chat::{ChannelName, UserName};
 use std::collections::{HashMap, VecDeque};
 
-const PLACES: usize = 100;
-pub(super) const PLACES_OF_USER: usize = PLACES / 2;
+const SLOTS: usize = 100;
+pub(super) const SLOTS_OF_USER: usize = SLOTS / 2;
 
 #[derive(Default)]
-pub(super) struct Turns {
+pub(super) struct Scheduler {
     conversations: HashMap<ChannelName, VecDeque<(u64, UserName)>>,
-    /// The first event of each conversation. The first `PLACES_OF_USER` of each user have begun.
+    /// The first event of each conversation. The first `SLOTS_OF_USER` of each user have begun.
     firsts: HashMap<UserName, VecDeque<u64>>,
 }
 
-impl Turns {
+impl Scheduler {
     pub(super) fn is_full(&self) -> bool {
-        self.firsts.values().map(|all| all.len().min(PLACES_OF_USER)).sum::<usize>() >= PLACES
+        self.firsts.values().map(|all| all.len().min(SLOTS_OF_USER)).sum::<usize>() >= SLOTS
     }
 
     /// Returns whether the event may begin.
@@ -49,14 +49,14 @@ impl Turns {
     fn take_place(&mut self, number: u64, user: UserName) -> Option<u64> {
         let firsts = self.firsts.entry(user).or_default();
         firsts.push_back(number);
-        (firsts.len() <= PLACES_OF_USER).then_some(number)
+        (firsts.len() <= SLOTS_OF_USER).then_some(number)
     }
 
     /// Returns the event that gets the place.
     fn free_place(&mut self, number: u64, user: &UserName) -> Option<u64> {
         let firsts = self.firsts.get_mut(user)?;
         let place = firsts.iter().position(|first| *first == number)?;
-        let next = if place < PLACES_OF_USER { firsts.get(PLACES_OF_USER).copied() } else { None };
+        let next = if place < SLOTS_OF_USER { firsts.get(SLOTS_OF_USER).copied() } else { None };
 
         firsts.remove(place);
         if firsts.is_empty() {

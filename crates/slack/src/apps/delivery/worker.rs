@@ -9,7 +9,7 @@ use super::socket::SocketDelivery;
 use crate::apps::app::{App, NO_TOKEN};
 use actix_web::web;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{AppProgress, JobName, Trouble};
+use lockstep_chat::{AppProgress, JobName, LastError};
 use lockstep_gateway::outgoing::Counts;
 use lockstep_gateway::state::ClientApi;
 use lockstep_protocol::ids::Timestamp;
@@ -81,8 +81,8 @@ impl AppWorker {
         &self.api.outgoing.counts[JobName::Apps as usize]
     }
 
-    fn trouble(&self, cause: String) -> Trouble {
-        Trouble { at: now(), host: self.app.name().to_string(), cause }
+    fn trouble(&self, cause: String) -> LastError {
+        LastError { at: now(), host: self.app.name().to_string(), cause }
     }
 
     /// A lasting cause keeps its first time, so that it causes no further write.

@@ -2,7 +2,7 @@
 
 use super::ephemeral::Kept;
 use super::inputs::{Control, controls};
-use super::responses::{Grant, Original, Place};
+use super::responses::{Destination, Grant, Original};
 use super::views::stack_of;
 use super::{Person, charge, list_of, needed, outdated, text_of};
 use crate::apps::app::App;
@@ -17,7 +17,7 @@ use lockstep_protocol::operation::OperationError;
 use serde_json::{Value, json};
 use std::time::Duration;
 
-const SEAL_LIFE: Duration = Duration::from_secs(24 * 3_600);
+const TOKEN_LIFE: Duration = Duration::from_secs(24 * 3_600);
 /// A click can cross an update of its view.
 const UPDATE_GRACE: Duration = Duration::from_secs(3);
 const OPTIONS_MAX: usize = 100;
@@ -31,7 +31,7 @@ struct Source {
     /// The fields that describe it to the app.
     payload: Value,
     /// `None` for a view.
-    origin: Option<(Place, Original)>,
+    origin: Option<(Destination, Original)>,
     stack: Vec<Serial>,
 }
 
@@ -40,11 +40,11 @@ pub(super) fn unavailable() -> ApiError {
 }
 
 impl Person<'_> {
-    /// Opens the request's seal. A replaced view is good for `grace`. A gateway that has started since learns of it here.
+    /// Opens the request's encrypted token. A replaced view is good for `grace`. A gateway that has started since learns of it here.
     pub(super) async fn kept(&self, grace: Duration) -> Result<Kept, ApiError> {
         charge(self.api, &self.user, 0)?;
-        let kept = self.api.seals.open::<Kept>(needed("seal", &self.sent.seal)?);
-        let kept = kept.filter(|kept| kept.surface.user == self.user && kept.surface.version.age() < SEAL_LIFE);
+        let kept = self.api.token_cipher.open::<Kept>(needed("seal", &self.sent.seal)?);
+        let kept = kept.filter(|kept| kept.surface.user == self.user && kept.surface.version.age() < TOKEN_LIFE);
         let kept = kept.ok_or_else(outdated)?;
         let step = Step::Put { surface: kept.surface.clone(), replaces: Some(kept.surface.version) };
         match self.api.signals.agree(step, None).await? {
@@ -55,7 +55,7 @@ impl Person<'_> {
     }
 
     /// Also checks that the person may write there.
-    async fn describe(&self, place: &Place, ts: String, is_ephemeral: bool) -> Result<Value, ApiError> {
+    async fn describe(&self, place: &Destination, ts: String, is_ephemeral: bool) -> Result<Value, ApiError> {
         self.context.check_writer(Some(place.channel.clone())).await?;
         let channel = place.describe(self.api).await?;
         let mut container =
@@ -78,7 +78,7 @@ impl Person<'_> {
             None => App::named(self.api, &noted.message.user).await?,
         };
         let thread = thread_of(&noted.notes).map(|(first, _)| first);
-        let place = Place { channel: noted.message.channel.clone(), thread };
+        let place = Destination { channel: noted.message.channel.clone(), thread };
         let mut payload = self.describe(&place, id.to_string(), false).await?;
         if !place.admits(self.api, app.name()).await? {
             return Err(app.error(

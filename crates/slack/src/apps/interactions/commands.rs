@@ -1,6 +1,6 @@
 //! Slash commands. They work in each conversation of the person, and give the app no right to read it.
 
-use super::responses::{Grant, Original, Place};
+use super::responses::{Destination, Grant, Original};
 use super::{Person, charge, invalid_answer, needed};
 use crate::apps::app::App;
 use crate::methods::refused::SlackError;
@@ -47,7 +47,7 @@ impl Person<'_> {
         let name = name.to_lowercase();
         let mut text = text.trim_start().to_owned();
         let channel = self.context.check_writer(Some(names::channel(needed("channel", &self.sent.channel)?)?)).await?;
-        let place = Place { channel, thread: self.sent.thread.as_deref().map(names::id).transpose()? };
+        let place = Destination { channel, thread: self.sent.thread.as_deref().map(names::id).transpose()? };
         if let Some(id) = place.thread
             && self.context.read(ReadMessage { id }).await?.message.channel != place.channel
         {

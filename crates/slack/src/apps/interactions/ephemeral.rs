@@ -1,13 +1,13 @@
 //! Messages that only one person sees. They reach the person's open clients, and are never stored.
 
 use super::charge_for;
-use super::responses::Place;
+use super::responses::Destination;
 use crate::apps::app::read_as;
 use crate::methods::refused::SlackError;
 use crate::methods::request::SlackRequest;
 use crate::methods::table::Answer;
 use lockstep_chat::{ChannelName, CheckWriter, Proof, Scope, TokenKind, UserName, slack};
-use lockstep_gateway::auth::seals::Sealed;
+use lockstep_gateway::auth::token_cipher::EncryptedToken;
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::json::Id;
 use lockstep_gateway::signals::{Serial, Shown, Step, Surface, Verdict};
@@ -22,12 +22,12 @@ use serde_json::json;
 pub(super) struct Kept {
     pub(super) surface: Surface,
     /// `None` for a view.
-    pub(super) place: Option<Place>,
+    pub(super) place: Option<Destination>,
     /// The view, or the extras of the message.
     pub(super) json: String,
 }
 
-impl Sealed for Kept {
+impl EncryptedToken for Kept {
     const PURPOSE: &str = "surface";
 }
 
@@ -76,7 +76,7 @@ impl SlackRequest<'_> {
     ) -> Result<(), SlackError> {
         let thread = self.parameters.text("thread_ts").map(Timestamp::parse).transpose();
         let place =
-            Place { channel, thread: thread.map_err(|reason| SlackError::because("invalid_thread_ts", reason))? };
+            Destination { channel, thread: thread.map_err(|reason| SlackError::because("invalid_thread_ts", reason))? };
         if !place.is_visible_to(self.api, user).await? {
             return Err(SlackError::because("user_not_in_channel", "the user may not read this conversation"));
         }
@@ -104,7 +104,7 @@ impl SlackRequest<'_> {
             "user": self.me,
             "text": text.as_str(),
             "extras": extras,
-            "seal": self.api.seals.seal(&kept)?,
+            "seal": self.api.token_cipher.encrypt(&kept)?,
         });
         let shown = Shown { user: user.clone(), client: None, json: signal.to_string() };
         charge_for(self.api, &self.me, user, shown.json.len())?;

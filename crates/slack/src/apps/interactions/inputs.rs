@@ -3,7 +3,7 @@
 use super::{Person, list_of, text_of};
 use crate::apps::app::App;
 use lockstep_chat::slack;
-use lockstep_gateway::auth::seals::Sealed;
+use lockstep_gateway::auth::token_cipher::EncryptedToken;
 use lockstep_gateway::error::ApiError;
 use lockstep_parse::slack::blocks;
 use lockstep_parse::{json_guard, names};
@@ -34,7 +34,7 @@ struct Offered {
     option: String,
 }
 
-impl Sealed for Offered {
+impl EncryptedToken for Offered {
     const PURPOSE: &str = "option";
 }
 
@@ -149,14 +149,15 @@ impl Person<'_> {
 
     pub(super) fn with_proof(&self, app: &App, control: &Control<'_>, option: &Value) -> Result<Value, ApiError> {
         let mut proven = option.clone();
-        proven["proof"] =
-            json!(self.api.seals.seal(&Offered { menu: self.menu(app, control), option: option.to_string() })?);
+        proven["proof"] = json!(
+            self.api.token_cipher.encrypt(&Offered { menu: self.menu(app, control), option: option.to_string() })?
+        );
         Ok(proven)
     }
 
     fn option(&self, app: &App, control: &Control<'_>, sent: &Value) -> Option<Value> {
         control.own_option(&sent["value"]).or_else(|| {
-            let Offered { menu, option } = self.api.seals.open(sent["proof"].as_str()?)?;
+            let Offered { menu, option } = self.api.token_cipher.open(sent["proof"].as_str()?)?;
             if control.is_external() && menu == self.menu(app, control) { json_guard::tree(&option) } else { None }
         })
     }

@@ -100,7 +100,7 @@ pub(super) struct Interaction {
     text: Option<String>,
     /// The id of the message that has the element, or that a shortcut is for.
     message: Option<String>,
-    /// The seal of a view or of an ephemeral message.
+    /// The encrypted token of a view or of an ephemeral message.
     seal: Option<String>,
     /// `block_id`, `action_id`, and the element's value in Slack's form.
     #[schema(value_type = Option<Object>)]
@@ -234,7 +234,7 @@ impl Person<'_> {
     fn trigger(&self, app: &App, stack: Vec<Serial>) -> Result<String, ApiError> {
         let app = app.name().clone();
         let user = self.user.clone();
-        self.api.seals.seal(&Trigger { id: Serial::fresh(), app, user, client: self.client, stack })
+        self.api.token_cipher.encrypt(&Trigger { id: Serial::fresh(), app, user, client: self.client, stack })
     }
 
     async fn require_served_by(&self, app: &App) -> Result<(), ApiError> {

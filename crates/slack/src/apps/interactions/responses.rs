@@ -10,7 +10,7 @@ use crate::webhooks;
 use actix_web::HttpResponse;
 use actix_web::http::Method;
 use lockstep_chat::{ChannelName, CheckWriter, Proof, ReadChannel, Refusal, Text, UserName, slack};
-use lockstep_gateway::auth::seals::Sealed;
+use lockstep_gateway::auth::token_cipher::EncryptedToken;
 use lockstep_gateway::endpoint::route::{Foreign, ForeignRequest, Handler};
 use lockstep_gateway::endpoint::{Rights, Route, Spec};
 use lockstep_gateway::error::{ApiError, ServiceError};
@@ -33,12 +33,12 @@ const ONLY_FOR_YOU: &str =
     "This answer was meant for everybody here, but the app is not a member of this conversation.";
 
 #[derive(Clone, Serialize, Deserialize)]
-pub(super) struct Place {
+pub(super) struct Destination {
     pub(super) channel: ChannelName,
     pub(super) thread: Option<Timestamp>,
 }
 
-impl Place {
+impl Destination {
     /// The id and the name. The app does not learn the title of a private conversation here.
     pub(super) async fn describe(&self, api: &ClientApi) -> Result<Value, ApiError> {
         let name = match &self.channel {
@@ -98,11 +98,11 @@ pub(super) struct Grant {
     /// Ends the address when the app gets new secrets.
     secret_hash: [u8; 4],
     user: UserName,
-    pub(super) place: Place,
+    pub(super) place: Destination,
     original: Original,
 }
 
-impl Sealed for Grant {
+impl EncryptedToken for Grant {
     const PURPOSE: &str = "response_url";
 }
 
@@ -125,7 +125,7 @@ fn has_content(message: &Parameters) -> bool {
 }
 
 impl Grant {
-    pub(super) fn new(app: &App, user: &UserName, place: Place, original: Original) -> Self {
+    pub(super) fn new(app: &App, user: &UserName, place: Destination, original: Original) -> Self {
         Self {
             id: Serial::fresh(),
             app: app.name().clone(),
@@ -137,7 +137,7 @@ impl Grant {
     }
 
     pub(super) fn url(&self, api: &ClientApi) -> Result<String, ApiError> {
-        Ok(format!("{}/responses/{}", api.url, api.seals.seal(self)?))
+        Ok(format!("{}/responses/{}", api.url, api.token_cipher.encrypt(self)?))
     }
 
     /// A call of Slack's API as the bot. The app cannot name another conversation or message in it.
@@ -243,7 +243,7 @@ impl Grant {
 }
 
 async fn receive(ForeignRequest { api, variables, request, payload }: ForeignRequest<'_>) -> Result<(), SlackError> {
-    let grant = api.seals.open::<Grant>(&variables.get("seal").unwrap_or_default());
+    let grant = api.token_cipher.open::<Grant>(&variables.get("seal").unwrap_or_default());
     let grant = grant.ok_or_else(|| SlackError::new("invalid_token"))?;
     if grant.id.age() > LIFE || secret_hash(&App::named(api, &grant.app).await?) != grant.secret_hash {
         return Err(SlackError::new("expired_url"));

@@ -9,7 +9,7 @@ use crate::methods::refused::SlackError;
 use crate::methods::request::SlackRequest;
 use crate::methods::table::Answer;
 use lockstep_chat::{ChannelName, CheckWriter, UserName, slack};
-use lockstep_gateway::auth::seals::Sealed;
+use lockstep_gateway::auth::token_cipher::EncryptedToken;
 use lockstep_gateway::signals::{ClientId, Serial, Shown, Step, Surface, Verdict};
 use lockstep_gateway::state::ClientApi;
 use lockstep_parse::slack::blocks;
@@ -32,7 +32,7 @@ pub(super) struct Trigger {
     pub(super) stack: Vec<Serial>,
 }
 
-impl Sealed for Trigger {
+impl EncryptedToken for Trigger {
     const PURPOSE: &str = "trigger_id";
 }
 
@@ -122,7 +122,11 @@ impl View {
 
     /// The view as its client gets it.
     pub(super) fn signal(&self, api: &ClientApi, action: &str) -> Answer {
-        let seal = api.seals.seal(&Kept { surface: self.surface.clone(), place: None, json: self.json.to_string() })?;
+        let seal = api.token_cipher.encrypt(&Kept {
+            surface: self.surface.clone(),
+            place: None,
+            json: self.json.to_string(),
+        })?;
         let mut signal =
             json!({ "type": "view", "action": action, "app": self.surface.app, "seal": seal, "view": self.json });
         signal["view"]["private_metadata"].take();
@@ -158,7 +162,7 @@ impl SlackRequest<'_> {
 
     /// `views.open` and `views.push`. An invalid view does not use up the trigger.
     pub async fn open_view(&self, is_pushed: bool) -> Answer {
-        let trigger = self.api.seals.open::<Trigger>(self.parameters.needed("trigger_id")?);
+        let trigger = self.api.token_cipher.open::<Trigger>(self.parameters.needed("trigger_id")?);
         let Trigger { id, app, user, client, stack } =
             trigger.filter(|trigger| trigger.app == self.me).ok_or_else(|| SlackError::new("invalid_trigger_id"))?;
         if id.age() > ACK_TIMEOUT {

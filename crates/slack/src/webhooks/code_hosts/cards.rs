@@ -2,7 +2,7 @@
 //!
 //! Strangers write titles and comments. So each text is cut, mentions nobody, and hides no address.
 
-use super::event::{Act, Event, Link, News, Push, State, Subject};
+use super::event::{Act, Event, Link, Push, State, Subject, Update};
 use lockstep_parse::literal::literal;
 use lockstep_parse::markdown::{escaped, of_person};
 use lockstep_text::{Span, SpanKind, harmless, parse, rewritten};
@@ -21,13 +21,13 @@ const GREY: &str = "#8b949e";
 
 /// The message in the channel.
 pub fn message(event: &Event) -> Map<String, Value> {
-    let mut card = match &event.news {
-        News::Push(push) => of_push(&actor(event), push),
-        News::Subject(subject, _) => of_subject(subject),
-        News::Release { name, notes } => {
+    let mut card = match &event.update {
+        Update::Push(push) => of_push(&actor(event), push),
+        Update::Subject(subject, _) => of_subject(subject),
+        Update::Release { name, notes } => {
             card("good", &format!("{} {}", link("Released", &name.url), line(&name.label)), &excerpt(notes, ""))
         }
-        News::FailedRun { name, branch, commit } => {
+        Update::FailedRun { name, branch, commit } => {
             let title = format!("{} {} failed on {}", link("Run", &name.url), line(&name.label), line(branch));
             card("danger", &title, &line(commit))
         }
@@ -38,7 +38,7 @@ pub fn message(event: &Event) -> Map<String, Value> {
 
 /// The reply in the thread of a card.
 pub fn reply(event: &Event) -> Option<Map<String, Value>> {
-    let News::Subject(subject, act) = &event.news else { return None };
+    let Update::Subject(subject, act) = &event.update else { return None };
     let noun = subject.noun;
     let deed = match act {
         Act::Opened if subject.author.is_empty() => format!("opened this {noun}"),

@@ -11,7 +11,7 @@ const COMMITS_SHOWN_MAX: usize = 5;
 pub struct Event {
     pub repository: Link,
     pub actor: String,
-    pub news: News,
+    pub update: Update,
 }
 
 pub struct Link {
@@ -19,7 +19,7 @@ pub struct Link {
     pub url: String,
 }
 
-pub enum News {
+pub enum Update {
     Push(Push),
     Subject(Box<Subject>, Act),
     Release { name: Link, notes: String },
@@ -137,17 +137,17 @@ impl Event {
             return Some("repository");
         }
 
-        match &self.news {
-            News::Push(push) => push.reference.is_empty().then_some("branch or tag"),
-            News::Subject(subject, _) => subject.number.is_empty().then_some(subject.noun),
-            News::Release { name, .. } => name.label.is_empty().then_some("release"),
-            News::FailedRun { .. } => None,
+        match &self.update {
+            Update::Push(push) => push.reference.is_empty().then_some("branch or tag"),
+            Update::Subject(subject, _) => subject.number.is_empty().then_some(subject.noun),
+            Update::Release { name, .. } => name.label.is_empty().then_some("release"),
+            Update::FailedRun { .. } => None,
         }
     }
 
     /// `None` for a message that never changes.
     pub fn card(&self) -> Option<HostCard> {
-        let News::Subject(subject, act) = &self.news else { return None };
+        let Update::Subject(subject, act) = &self.update else { return None };
         let rank = match act {
             Act::Opened | Act::Remark { .. } => 0,
             Act::Edited | Act::Pushed => 1,

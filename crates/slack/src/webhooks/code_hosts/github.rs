@@ -3,15 +3,15 @@
 //! Source: GitHub's example payloads, the requests of Gitea 1.25, and Forgejo's type `ActionRun`.
 
 use super::Host;
-use super::event::{Act, Event, Link, News, Push, State, Subject, first_text, text, time};
+use super::event::{Act, Event, Link, Push, State, Subject, Update, first_text, text, time};
 use serde_json::Value;
 
 pub fn read(host: Host<'_>, kind: &str, body: &Value) -> Option<Event> {
-    let news = match (kind, body["action"].as_str().unwrap_or_default()) {
-        ("push", _) => News::Push(Push::of(body, first_text(&[&body["compare"], &body["compare_url"]]))),
+    let update = match (kind, body["action"].as_str().unwrap_or_default()) {
+        ("push", _) => Update::Push(Push::of(body, first_text(&[&body["compare"], &body["compare_url"]]))),
         // GitHub also sends a push for a deleted branch, and all hosts do so for a tag.
         ("delete", _) if matches!(host, Host::Gitea(_)) && body["ref_type"] == "branch" => {
-            News::Push(Push { is_deleted: true, ..Push::of(body, String::new()) })
+            Update::Push(Push { is_deleted: true, ..Push::of(body, String::new()) })
         }
         ("action_run_failure", _) => return Some(failed_run_of_forgejo(&body["run"])),
         ("release", "published") => release(&body["release"])?,
@@ -28,7 +28,7 @@ pub fn read(host: Host<'_>, kind: &str, body: &Value) -> Option<Event> {
     };
 
     let actor = first_text(&[&body["sender"]["login"], &body["pusher"]["name"]]);
-    Some(Event { repository: repository(body), actor, news })
+    Some(Event { repository: repository(body), actor, update })
 }
 
 fn repository(holder: &Value) -> Link {
@@ -63,7 +63,7 @@ fn review(sent: &Value) -> Option<Act> {
     Some(remark(verb, sent))
 }
 
-fn about(body: &Value, act: Act) -> News {
+fn about(body: &Value, act: Act) -> Update {
     // A comment describes its pull request as an issue.
     let item = if body["pull_request"].is_object() { &body["pull_request"] } else { &body["issue"] };
     let pull = if body["pull_request"].is_object() { item } else { &item["pull_request"] };
@@ -90,24 +90,24 @@ fn about(body: &Value, act: Act) -> News {
         state,
         updated_at: time(&item["updated_at"]),
     };
-    News::Subject(subject.into(), act)
+    Update::Subject(subject.into(), act)
 }
 
-fn release(sent: &Value) -> Option<News> {
+fn release(sent: &Value) -> Option<Update> {
     if sent["draft"] == true {
         return None;
     }
 
     let name = Link { label: first_text(&[&sent["name"], &sent["tag_name"]]), url: text(&sent["html_url"]) };
-    Some(News::Release { name, notes: text(&sent["body"]) })
+    Some(Update::Release { name, notes: text(&sent["body"]) })
 }
 
-fn failed_run(run: &Value) -> Option<News> {
+fn failed_run(run: &Value) -> Option<Update> {
     if !matches!(run["conclusion"].as_str(), Some("failure" | "timed_out" | "startup_failure")) {
         return None;
     }
 
-    Some(News::FailedRun {
+    Some(Update::FailedRun {
         name: Link { label: first_text(&[&run["name"], &run["path"], &run["id"]]), url: text(&run["html_url"]) },
         branch: text(&run["head_branch"]),
         commit: first_text(&[&run["display_title"], &run["head_commit"]["message"]]),
@@ -116,6 +116,6 @@ fn failed_run(run: &Value) -> Option<News> {
 
 fn failed_run_of_forgejo(run: &Value) -> Event {
     let name = Link { label: first_text(&[&run["workflow_id"], &run["id"]]), url: text(&run["html_url"]) };
-    let news = News::FailedRun { name, branch: text(&run["prettyref"]), commit: text(&run["title"]) };
-    Event { repository: repository(run), actor: text(&run["trigger_user"]["login"]), news }
+    let update = Update::FailedRun { name, branch: text(&run["prettyref"]), commit: text(&run["title"]) };
+    Event { repository: repository(run), actor: text(&run["trigger_user"]["login"]), update }
 }

@@ -2,7 +2,7 @@
 //!
 //! Source: GitLab's example payloads.
 
-use super::event::{Act, Event, Link, News, Push, State, Subject, first_text, text, time};
+use super::event::{Act, Event, Link, Push, State, Subject, Update, first_text, text, time};
 use serde_json::Value;
 
 const MERGE_REQUEST: (&str, char) = ("merge request", '!');
@@ -16,18 +16,18 @@ pub fn read(kind: &str, body: &Value) -> Option<Event> {
     }
 
     let repository = Link::of(&body["project"]["path_with_namespace"], &body["project"]["web_url"]);
-    let news = match body["object_kind"].as_str()? {
+    let update = match body["object_kind"].as_str()? {
         "push" | "tag_push" => push(body, &repository.url),
-        "merge_request" => News::Subject(subject(MERGE_REQUEST, item, &item["url"]), change(item, &body["changes"])?),
+        "merge_request" => Update::Subject(subject(MERGE_REQUEST, item, &item["url"]), change(item, &body["changes"])?),
         // An epic belongs to a group. A refusal would count towards switching the webhook off.
         "work_item" | "note" if !body["project"].is_object() => return None,
-        "issue" | "work_item" => News::Subject(subject(ISSUE, item, &item["url"]), change(item, &body["changes"])?),
+        "issue" | "work_item" => Update::Subject(subject(ISSUE, item, &item["url"]), change(item, &body["changes"])?),
         "note" => note(body, item)?,
-        "release" if body["action"] == "create" => News::Release {
+        "release" if body["action"] == "create" => Update::Release {
             name: Link { label: first_text(&[&body["name"], &body["tag"]]), url: text(&body["url"]) },
             notes: text(&body["description"]),
         },
-        "pipeline" if item["status"] == "failed" => News::FailedRun {
+        "pipeline" if item["status"] == "failed" => Update::FailedRun {
             name: Link {
                 label: first_text(&[&item["name"], &item["id"]]),
                 url: format!("{}/-/pipelines/{}", repository.url, text(&item["id"])),
@@ -39,15 +39,15 @@ pub fn read(kind: &str, body: &Value) -> Option<Event> {
     };
 
     let actor = first_text(&[&body["user"]["username"], &body["user_username"], &body["user_name"]]);
-    Some(Event { repository, actor, news })
+    Some(Event { repository, actor, update })
 }
 
-fn push(body: &Value, project_url: &str) -> News {
+fn push(body: &Value, project_url: &str) -> Update {
     let mut push = Push::of(body, String::new());
     if !push.is_new {
         push.compare_url = format!("{project_url}/-/compare/{}...{}", text(&body["before"]), text(&body["after"]));
     }
-    News::Push(push)
+    Update::Push(push)
 }
 
 fn change(item: &Value, changes: &Value) -> Option<Act> {
@@ -69,7 +69,7 @@ fn change(item: &Value, changes: &Value) -> Option<Act> {
     })
 }
 
-fn note(body: &Value, note: &Value) -> Option<News> {
+fn note(body: &Value, note: &Value) -> Option<Update> {
     if note["system"] == true || note["action"] == "update" {
         return None;
     }
@@ -79,7 +79,10 @@ fn note(body: &Value, note: &Value) -> Option<News> {
         "Issue" => subject(ISSUE, &body["issue"], &note["url"]),
         _ => return None,
     };
-    Some(News::Subject(subject, Act::Remark { verb: "commented", url: text(&note["url"]), text: text(&note["note"]) }))
+    Some(Update::Subject(
+        subject,
+        Act::Remark { verb: "commented", url: text(&note["url"]), text: text(&note["note"]) },
+    ))
 }
 
 /// `url` may be that of a note on the subject.

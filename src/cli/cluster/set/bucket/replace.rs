@@ -1,4 +1,4 @@
-//! Lets another bucket take the place of the present one, once it has every live piece intact.
+//! Lets another bucket take the place of the present one, once it has every live chunk intact.
 //!
 //! Files move to the present bucket during the long first check. So a second one reads those, while the moves pause.
 //! The switch needs that same pause. The present bucket is only read, because both addresses may name one bucket.
@@ -80,7 +80,7 @@ impl Replacement<'_> {
             }
             Ok(change(choice))
         };
-        self.service.change_vault(if_same).await?
+        self.service.change_metadata(if_same).await?
     }
 
     async fn take_over(&mut self) -> Result<(), CommandError> {
@@ -131,13 +131,13 @@ impl Replacement<'_> {
     }
 
     async fn fill_from_old(&self, gap: &mut Gap) -> Result<(), BucketError> {
-        for (piece, flaw) in std::mem::take(&mut gap.pieces) {
-            match self.old.get(piece).await {
-                Ok(bytes) => self.new.put_back(piece, bytes).await?,
-                Err(BucketError::Damaged(_)) => gap.pieces.push((piece, flaw)),
+        for (chunk, flaw) in std::mem::take(&mut gap.chunks) {
+            match self.old.get(chunk).await {
+                Ok(bytes) => self.new.put_back(chunk, bytes).await?,
+                Err(BucketError::Damaged(_)) => gap.chunks.push((chunk, flaw)),
                 Err(BucketError::Bucket(_)) => {
                     self.old.probe().await?;
-                    gap.pieces.push((piece, flaw));
+                    gap.chunks.push((chunk, flaw));
                 }
                 Err(error @ BucketError::Cluster(_)) => return Err(error),
             }

@@ -1,4 +1,4 @@
-//! Mattermost's teams are walls.
+//! Mattermost's teams are access boundaries.
 
 use super::export::{channel, counts, guest, jsonl, post, said, team, user};
 use super::{Team, text};
@@ -62,7 +62,7 @@ fn nobody_reads_what_mattermost_would_not_have_shown_them() {
 }
 
 #[test]
-fn a_later_import_moves_no_wall_without_a_flag() {
+fn a_later_import_moves_no_boundary_without_a_flag() {
     let of_one = |name: &str| {
         let said = said(name, 1, &format!("secret of {name}"));
         jsonl(&[team("red"), channel("red", name, "O"), user(name, "red", &[name]), post("red", name, said)])

@@ -1,4 +1,4 @@
-//! Passkeys. The browser keeps the sealed challenge between the two steps of a ceremony.
+//! Passkeys. The browser keeps the encrypted challenge between the two steps of a ceremony.
 //!
 //! So any gateway finishes it, and a stranger's request stores nothing. The log lets each challenge work once.
 //!
@@ -13,8 +13,8 @@ mod webauthn;
 use data_encoding::BASE64URL_NOPAD as BASE64;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{Invalid, PasskeyRefusal, TokenId};
-use lockstep_gateway::auth::seals::Sealed;
 use lockstep_gateway::auth::secrets;
+use lockstep_gateway::auth::token_cipher::EncryptedToken;
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::state::ClientApi;
 use lockstep_net::forms::{origin, public_name};
@@ -51,7 +51,7 @@ struct Challenge {
     session: Option<TokenId>,
 }
 
-impl Sealed for Challenge {
+impl EncryptedToken for Challenge {
     const PURPOSE: &str = "challenge for a passkey";
 }
 
@@ -75,13 +75,13 @@ fn begin(api: &ClientApi, session: Option<TokenId>, mut options: Value) -> Resul
     let challenge = Challenge { random: secrets::random()?, at: now(), session };
     options["challenge"] = json!(BASE64.encode(&challenge.random));
     options["timeout"] = json!(LIFE_MS);
-    Ok(PasskeyChallenge { state: api.seals.seal(&challenge)?, options })
+    Ok(PasskeyChallenge { state: api.token_cipher.encrypt(&challenge)?, options })
 }
 
 /// Also returns the time of the challenge.
 fn resume(api: &ClientApi, session: Option<TokenId>, state: &str) -> Result<(Ceremony, Timestamp), PasskeyRefusal> {
     let host = host(&api.url).ok_or(PasskeyRefusal::NoHost)?;
-    let challenge = api.seals.open::<Challenge>(state).filter(|challenge| challenge.fits(session, now()));
+    let challenge = api.token_cipher.open::<Challenge>(state).filter(|challenge| challenge.fits(session, now()));
     let challenge = challenge.ok_or(PasskeyRefusal::ChallengeEnded)?;
 
     // A page at the name of a machine talks only to that machine.

@@ -1,28 +1,28 @@
 //! WebAuthn's user handle. An authenticator stores it with a passkey, and names the account by it.
 //!
-//! It is a seal, so it tells nobody the user's name, and differs between two teams on one host (section 14.6.1).
+//! It is an encrypted token, so it tells nobody the user's name, and differs between two teams on one host (section 14.6.1).
 //! Passkeys from cluster version 12 have the bare `PasskeyOwner` instead.
 
 use super::decode;
 use data_encoding::BASE64URL_NOPAD as BASE64;
 use lockstep_chat::{PasskeyOwner, PasskeyRefusal, UserName};
-use lockstep_gateway::auth::seals::Sealed;
+use lockstep_gateway::auth::token_cipher::EncryptedToken;
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::state::ClientApi;
 use serde::{Deserialize, Serialize};
 
-/// Its seal has 60 bytes, and a handle may have 64.
+/// Its encrypted token has 60 bytes, and a handle may have 64.
 #[derive(Serialize, Deserialize)]
 struct UserHandle(PasskeyOwner);
 
-impl Sealed for UserHandle {
-    /// Authenticators keep these seals, so neither this text nor the encoding may change.
+impl EncryptedToken for UserHandle {
+    /// Authenticators keep these encrypted tokens, so neither this text nor the encoding may change.
     const PURPOSE: &str = "user handle of a passkey";
 }
 
 /// In base64url. It is stable, so that an authenticator replaces a removed passkey with the new one.
 pub(super) async fn of(api: &ClientApi, user: &UserName) -> Result<String, ApiError> {
-    api.service.lasting_seals().await?.seal_stable(&UserHandle(PasskeyOwner::of(user)))
+    api.service.lasting_token_cipher().await?.encrypt_stable(&UserHandle(PasskeyOwner::of(user)))
 }
 
 pub(super) async fn owner(api: &ClientApi, handle: &str) -> Result<PasskeyOwner, ApiError> {

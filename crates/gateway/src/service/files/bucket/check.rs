@@ -3,13 +3,13 @@
 //! A finding becomes a suspect of the `BucketChoice`, which the job reads again, and reports.
 //! Not here: the pace of the check in the background (`lockstep_jobs::bucket`).
 
-use super::{BucketChoice, BucketError, FileBucket, PIECES_AT_ONCE};
+use super::{BucketChoice, BucketError, CHUNKS_AT_ONCE, FileBucket};
 use crate::error::ServiceError;
 use crate::service::ClientService;
-use crate::service::vault::Vaulted;
+use crate::service::metadata::ClusterMetadata;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{CopyName, FileId, Manifest, Piece, PiecePlace, ReadManifests, VaultName};
+use lockstep_chat::{ChunkLocation, CopyName, FileChunk, FileId, Manifest, MetadataName, ReadManifests};
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -20,7 +20,7 @@ use std::collections::BTreeSet;
 pub struct BucketCheck {
     /// The record counts only for this `BucketChoice::location`.
     pub location: Option<String>,
-    /// The file and the piece at which the running pass goes on.
+    /// The file and the chunk at which the running pass goes on.
     pub next: Option<(FileId, u32)>,
     /// The end of the last complete pass.
     pub ended_at: Option<Timestamp>,
@@ -30,8 +30,8 @@ pub struct BucketCheck {
     pub last_unlisted: u64,
 }
 
-impl Vaulted for BucketCheck {
-    const NAME: VaultName = VaultName::BucketCheck;
+impl ClusterMetadata for BucketCheck {
+    const NAME: MetadataName = MetadataName::BucketCheck;
 }
 
 impl BucketCheck {
@@ -48,37 +48,37 @@ pub enum Flaw {
     Unread(String),
 }
 
-/// The pieces of one file that a bucket cannot give.
+/// The chunks of one file that a bucket cannot give.
 pub struct Gap {
     pub manifest: Manifest,
-    pub pieces: Vec<(Piece, Flaw)>,
+    pub chunks: Vec<(FileChunk, Flaw)>,
 }
 
 impl FileBucket {
-    /// Whether a file still needs the object of this piece.
-    pub async fn is_needed(&self, piece: Piece) -> Result<bool, ServiceError> {
-        Ok(self.place(piece.copy.id, piece.number).await? == Some(PiecePlace::Bucket(piece)))
+    /// Whether a file still needs the object of this chunk.
+    pub async fn is_needed(&self, chunk: FileChunk) -> Result<bool, ServiceError> {
+        Ok(self.place(chunk.copy.id, chunk.number).await? == Some(ChunkLocation::Bucket(chunk)))
     }
 
-    /// `None` for a piece that is intact, or no longer needed. Fails if the whole bucket is down.
-    pub async fn flaw(&self, piece: Piece) -> Result<Option<Flaw>, BucketError> {
-        let flaw = match self.get(piece).await {
+    /// `None` for a chunk that is intact, or no longer needed. Fails if the whole bucket is down.
+    pub async fn flaw(&self, chunk: FileChunk) -> Result<Option<Flaw>, BucketError> {
+        let flaw = match self.get(chunk).await {
             Ok(_) => return Ok(None),
             Err(BucketError::Damaged(_)) => Flaw::Damaged,
             Err(BucketError::Bucket(cause)) => self.probe().await.map(|()| Flaw::Unread(cause))?,
             Err(error @ BucketError::Cluster(_)) => return Err(error),
         };
-        Ok(self.is_needed(piece).await?.then_some(flaw))
+        Ok(self.is_needed(chunk).await?.then_some(flaw))
     }
 
     async fn gap(&self, manifest: Manifest) -> Result<Gap, BucketError> {
-        let mut pieces = Vec::new();
-        for piece in manifest.pieces() {
-            if let Some(flaw) = self.flaw(piece).await? {
-                pieces.push((piece, flaw));
+        let mut chunks = Vec::new();
+        for chunk in manifest.chunks() {
+            if let Some(flaw) = self.flaw(chunk).await? {
+                chunks.push((chunk, flaw));
             }
         }
-        Ok(Gap { manifest, pieces })
+        Ok(Gap { manifest, chunks })
     }
 
     /// Reads at full speed all files that are not yet in `seen`, and adds them to it.
@@ -93,9 +93,9 @@ impl FileBucket {
             after = last.id;
 
             page.retain(|manifest| seen.insert(manifest.name()));
-            let read = stream::iter(page).map(|manifest| self.gap(manifest)).buffered(PIECES_AT_ONCE);
+            let read = stream::iter(page).map(|manifest| self.gap(manifest)).buffered(CHUNKS_AT_ONCE);
             let read: Vec<Gap> = read.try_collect().await?;
-            gaps.extend(read.into_iter().filter(|gap| !gap.pieces.is_empty()));
+            gaps.extend(read.into_iter().filter(|gap| !gap.chunks.is_empty()));
         }
     }
 }
@@ -110,14 +110,14 @@ impl ClientService {
 
             choice.suspects.retain(|suspect| !before.suspects.contains(suspect));
             let mut unlisted = 0;
-            for (piece, _) in gaps.iter().filter_map(|gap| gap.pieces.first()) {
-                unlisted += u64::from(!choice.suspect(piece.copy.id, piece.number));
+            for (chunk, _) in gaps.iter().filter_map(|gap| gap.chunks.first()) {
+                unlisted += u64::from(!choice.suspect(chunk.copy.id, chunk.number));
             }
             Ok(unlisted)
         };
 
-        let unlisted = self.change_vault(replace).await??;
+        let unlisted = self.change_metadata(replace).await??;
         let ended = BucketCheck::ended(before, unlisted);
-        Ok(self.change_vault(|check: &mut BucketCheck| check.clone_from(&ended)).await?)
+        Ok(self.change_metadata(|check: &mut BucketCheck| check.clone_from(&ended)).await?)
     }
 }

@@ -1,6 +1,6 @@
 //! Tests of the pause, the turns and the limits, without a clock.
 
-use super::{Batch, CROWDED, Next, PAUSE, QUEUED_MAX, Queue, REST, REST_MAX, SHARE, WAITING_MAX};
+use super::{Batch, CROWDED, Next, PAUSE, QUEUED_MAX, QUOTA, Queue, REST, REST_MAX, WAITING_MAX};
 use crate::service::no_primary;
 use lockstep_chat::{Caller, ChannelName, Proof, StoredPosition, TokenHash, UserName};
 use lockstep_protocol::ids::Timestamp;
@@ -111,8 +111,8 @@ fn a_crowded_queue_leaves_each_reader_a_share() {
         assert!(queue.add(reader(user, 0), moves(0..QUEUED_MAX, 2)).is_some());
     }
     assert!(queue.add(reader(0, 0), moves(0..1, 2)).is_some(), "a move that replaces one needs no room");
-    assert!(queue.add(reader(1, 0), moves(0..SHARE + 1, 1)).is_none() && !queue.has(&reader(1, 0)));
+    assert!(queue.add(reader(1, 0), moves(0..QUOTA + 1, 1)).is_none() && !queue.has(&reader(1, 0)));
 
-    let waiting = Vec::from_iter((0..=WAITING_MAX).map(|_| queue.add(reader(1, 0), moves(0..SHARE, 1))));
+    let waiting = Vec::from_iter((0..=WAITING_MAX).map(|_| queue.add(reader(1, 0), moves(0..QUOTA, 1))));
     assert_eq!(waiting.iter().position(Option::is_none), Some(WAITING_MAX));
 }

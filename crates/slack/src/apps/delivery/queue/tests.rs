@@ -1,6 +1,6 @@
 //! Tests of the queue's order and limits. All events happen at the time 0.
 
-use super::super::turns::PLACES_OF_USER;
+use super::super::scheduler::SLOTS_OF_USER;
 use super::*;
 use lockstep_protocol::feed::{Change, Event as StoredEvent, Subject};
 
@@ -78,8 +78,8 @@ fn a_crowded_queue_has_space_only_for_conversations_below_their_share() {
     let now = Instant::now();
     let space =
         |queue: &Queue| [0, 1, 2].map(|n| queue.has_space(change(n).event.change.channel(), &UserName::anonymous()));
-    (0..SHARE as u64).for_each(|id| queue.add(event(id, 1), now));
-    (SHARE..CROWDED - 1).for_each(|id| queue.add(event(id as u64, 0), now));
+    (0..QUOTA as u64).for_each(|id| queue.add(event(id, 1), now));
+    (QUOTA..CROWDED - 1).for_each(|id| queue.add(event(id as u64, 0), now));
     assert_eq!(space(&queue), [true; 3]);
     (CROWDED..CROWDED + 2).for_each(|id| queue.add(event(id as u64, 0), now));
     assert_eq!((space(&queue), queue.is_full()), ([false, false, true], false));
@@ -115,17 +115,17 @@ fn an_event_that_has_waited_keeps_no_text() {
 }
 
 #[test]
-fn a_user_with_many_conversations_takes_half_of_the_places() {
+fn a_user_with_many_conversations_takes_half_of_the_slots() {
     let mut queue = Queue::by_conversation();
     let now = Instant::now();
     (0..200).for_each(|id| queue.add(event_of("eve", id), now));
-    assert_eq!((take_all(&mut queue, Stage::First, now).len(), queue.is_full()), (PLACES_OF_USER, false));
+    assert_eq!((take_all(&mut queue, Stage::First, now).len(), queue.is_full()), (SLOTS_OF_USER, false));
 
     queue.add(event_of("ada", 200), now);
     queue.add(event(201, 7), now);
     assert_eq!(take_all(&mut queue, Stage::First, now), [200]);
     queue.remove(7, now);
-    assert_eq!(take_all(&mut queue, Stage::First, now), [PLACES_OF_USER as u64, 201]);
+    assert_eq!(take_all(&mut queue, Stage::First, now), [SLOTS_OF_USER as u64, 201]);
 
     (300..400).for_each(|id| queue.add(event_of("bob", id), now));
     assert!(queue.is_full());
@@ -138,7 +138,7 @@ fn a_user_with_many_conversations_cannot_fill_a_crowded_queue() {
     let has_space = |queue: &Queue, user: &str| {
         queue.has_space(change(0).event.change.channel(), &UserName::new(user).expect("a name"))
     };
-    (0..CROWDED + SHARE_OF_USER).for_each(|id| queue.add(event_of("eve", id), now));
+    (0..CROWDED + USER_QUOTA).for_each(|id| queue.add(event_of("eve", id), now));
     assert_eq!([has_space(&queue, "eve"), has_space(&queue, "ada")], [false, true]);
 
     queue.remove(CROWDED as u64, now);
