@@ -3,7 +3,9 @@
 use super::CommandError;
 use lockstep_parse::encodings::{UTF_8, decode};
 use lockstep_settings::unquote;
-use std::io::{IsTerminal, Read};
+use std::io::{BufRead, Read};
+
+const STANDARD: &str = "the standard input";
 
 /// All text of `source`, with `\n` as its line ends and without the last one. `name` is the subject of an error.
 pub fn read(source: impl Read, name: &str, bytes_max: usize) -> Result<String, CommandError> {
@@ -21,18 +23,14 @@ pub fn read(source: impl Read, name: &str, bytes_max: usize) -> Result<String, C
 }
 
 pub fn standard(bytes_max: usize) -> Result<String, CommandError> {
-    read(std::io::stdin().lock(), "the standard input", bytes_max)
+    read(std::io::stdin().lock(), STANDARD, bytes_max)
 }
 
-/// The first line of the standard input. A person at a terminal ends it with Enter, and a pipe with its end.
+/// The next line of the standard input. It does not wait for the end of the input.
 pub fn line(bytes_max: usize) -> Result<String, CommandError> {
-    if !std::io::stdin().is_terminal() {
-        return Ok(standard(bytes_max)?.lines().next().unwrap_or_default().to_owned());
-    }
-    let typed = std::io::stdin().lines().next().transpose();
-    Ok(typed
-        .map_err(|error| CommandError::new(format!("the standard input cannot be read: {error}")))?
-        .unwrap_or_default())
+    let next = std::io::stdin().lock().take(bytes_max as u64 + 1).split(b'\n').next().transpose();
+    let bytes = next.map_err(|error| CommandError::new(format!("{STANDARD} cannot be read: {error}")))?;
+    Ok(read(bytes.unwrap_or_default().as_slice(), STANDARD, bytes_max)?.trim_end_matches('\r').to_owned())
 }
 
 /// The value without the quotes that an environment file leaves around it. An empty variable counts as unset.

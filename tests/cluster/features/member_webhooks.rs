@@ -28,11 +28,13 @@ fn a_member_creates_a_webhook_for_an_own_channel_only_while_the_team_allows_it()
 
     let webhook = create("/v1/channels/deploys/webhooks").json;
     let url = webhook["url"].as_str().expect("an address");
-    let post =
-        || send(&cluster, ("POST", &url[url.find("/services/").expect("a path")..]), &json!({ "text": "v2" }), &[]);
+    let post = || {
+        send(&cluster, ("POST", &url[url.find("/services/").expect("a path")..]), &json!({ "text": "@eve v2" }), &[])
+    };
     assert_eq!(post().status, 200);
     let newest = ada.does("GET", "/v1/channels/deploys/messages", &Value::Null)["messages"][0].take();
-    assert_eq!([&newest["user"], &newest["text"]], ["eve", "v2"]);
+    assert_eq!([&newest["user"], &newest["text"]], ["eve", "@eve v2"]);
+    assert_eq!(as_eve(("GET", "/v1/inbox"), Value::Null).json["items"][0]["message"]["id"], newest["id"]);
     assert_eq!(ada.does("GET", "/v1/webhooks", &Value::Null)["webhooks"][0]["id"], webhook["id"]);
 
     let path = format!("/v1/tokens/{}", webhook["id"].as_str().expect("an id"));

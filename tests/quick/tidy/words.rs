@@ -16,9 +16,16 @@ const BANNED_WORDS: &[(&str, &str)] = &[
     ("taker", "joiner"),
     ("birth", "bootstrap"),
     ("room", "conversation, call, space or disk level"),
+    ("patience", "timeout"),
+    ("upkeep", "maintenance"),
+    ("bulletin", "admin notification"),
+    ("setback", "job failure"),
+    ("setbacks", "job failures"),
+    ("vault", "metadata"),
+    ("walls", "panic boundaries"),
 ];
 /// The names of libraries, and those that the fixtures of a release pin.
-const EXEMPT: &[&str] = &["UNIX_EPOCH", "NoRoom", "NoRoomForFiles", "NoRoomForTexts", "RoomIs"];
+const EXEMPT: &[&str] = &["UNIX_EPOCH", "NoRoom", "NoRoomForFiles", "NoRoomForTexts", "RoomIs", "Vault"];
 
 /// Each word names only the types in these files.
 const TYPE_NAMES: &[(&str, &str, &[&str])] = &[

@@ -4,11 +4,11 @@
 //! That person has not seen the message, so it counts as sent by the account `webhook`.
 
 use crate::accounts::attributes;
-use crate::messages::extras;
 use crate::request::context::Context;
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
+use crate::types::extras;
 use crate::types::feature::Feature;
 use crate::types::model::MessageKey;
 use crate::types::names::UserName;

@@ -3,7 +3,6 @@
 pub mod answers;
 pub mod conditions;
 pub mod deleted_runs;
-pub(crate) mod extras;
 pub mod forwards;
 pub(crate) mod grant;
 pub(crate) mod history;

@@ -8,6 +8,7 @@ pub mod caller;
 pub mod calls;
 pub mod codes;
 pub mod events;
+pub(crate) mod extras;
 pub mod feature;
 pub mod ids;
 pub mod index;

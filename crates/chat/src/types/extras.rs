@@ -1,7 +1,6 @@
 //! The keys of a message's extras that Lockstep reads: its sender's name, and those that repeat its text. An edit must
 //! not leave the old text in them.
 
-use crate::table::kv::Result;
 use crate::types::names::Extras;
 use serde::de::{Deserialize, Deserializer, MapAccess, Visitor};
 use serde_json::value::RawValue;
