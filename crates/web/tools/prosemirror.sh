@@ -1,6 +1,10 @@
 #!/bin/sh
 # Rebuilds app/vendor/prosemirror, with its types, from the packages of Debian unstable. It installs nothing.
+# Debian keeps only the newest version, so the download fails once one of these is replaced. Then review and raise it.
 set -eu
+
+pinned="node-prosemirror-history=1.5.1-1 node-prosemirror-model=1.25.12+~cs2.1.1-1 node-prosemirror-state=1.4.4-2
+  node-prosemirror-transform=1.12.4-1 node-prosemirror-view=1.42.8-1 node-rope-sequence=1.3.4-1"
 
 target=$(cd "$(dirname "$0")/../app/vendor" && pwd)/prosemirror
 work=$(mktemp -d)
@@ -14,8 +18,8 @@ unstable() {
 mkdir -p lists/partial
 echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian sid main" > sources.list
 unstable update
-unstable download esbuild node-rope-sequence node-prosemirror-history node-prosemirror-model node-prosemirror-state \
-  node-prosemirror-transform node-prosemirror-view
+# shellcheck disable=SC2086 # Each word is a package.
+unstable download esbuild $pinned
 for package in *.deb; do dpkg --extract "$package" root; done
 versions=$(for package in node-*.deb; do dpkg-deb --show --showformat "\${Package} \${Version}, " "$package"; done)
 modules=root/usr/share/nodejs
