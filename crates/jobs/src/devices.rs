@@ -7,7 +7,6 @@ use futures_util::{StreamExt, stream};
 use lockstep_chat::{By, Caller, MetadataName, OwnedDevice, Proof, ReadAccess, ReadAllDevices, RemoveDevice, Token};
 use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::{Job, JobContext, JobError, Runner, Schedule};
-use lockstep_gateway::maintenance::machines::team_clock;
 use lockstep_gateway::outgoing::push::Notification;
 use lockstep_gateway::service::metadata::ClusterMetadata;
 use lockstep_gateway::state::ClientApi;
@@ -49,8 +48,7 @@ impl Job for DevicesJob {
     }
 
     async fn run(&mut self, context: &JobContext<'_>) -> Result<(), JobError> {
-        // One wrong clock must not remove everybody's devices.
-        let Some(now) = team_clock(&context.api.service.cluster().await) else { return Ok(()) };
+        let now = context.team_clock().await?;
         Ok(review(context.api, now).await?)
     }
 }

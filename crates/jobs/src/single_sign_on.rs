@@ -9,7 +9,6 @@ use lockstep_chat::{
 use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::{Job, JobContext, JobError, Runner, Schedule, until_stored};
 use lockstep_gateway::maintenance::directory::{Directory, SignOnOptions};
-use lockstep_gateway::maintenance::machines::team_clock;
 use lockstep_gateway::single_sign_on::{CALLBACK, ClaimRules, discover};
 use lockstep_gateway::state::ClientApi;
 use lockstep_outgoing::OutgoingError;
@@ -38,8 +37,7 @@ impl Job for SingleSignOnJob {
     }
 
     async fn run(&mut self, context: &JobContext<'_>) -> Result<(), JobError> {
-        // One wrong clock must not pause everybody.
-        let Some(now) = team_clock(&context.api.service.cluster().await) else { return Ok(()) };
+        let now = context.team_clock().await?;
         review(context.api, now).await
     }
 }

@@ -19,6 +19,8 @@ use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 /// How often a gateway tries to get a lease, or to begin a job that always runs.
 const POLL: Duration = Duration::from_secs(2);
+/// A round that the cluster could not serve is repeated after this time, even if the job's period is longer.
+const OUTAGE_RETRY: Duration = Duration::from_secs(5);
 /// A failure with the same cause is logged again after this time.
 const WARNING_PAUSE: Duration = Duration::from_secs(300);
 /// A job that has run or waited for this long without a failure works again. Some runs never end.
@@ -75,7 +77,7 @@ impl<J: Job> Driver<'_, J> {
         let offer = Cell::new(None);
         loop {
             let acquire = lease::acquire(self.api, name, self.gateway, &mut is_first, &offer);
-            if self.has_turn().await
+            if self.should_run().await.unwrap_or(false)
                 && let Ok(Some(lease)) = recovering(self.api, J::NAME, acquire).await
             {
                 log::info!("{}: this gateway holds the lease", J::NAME);
@@ -98,7 +100,11 @@ impl<J: Job> Driver<'_, J> {
         let mut next_at = Instant::now();
         loop {
             next_at = wait(J::SCHEDULE, next_at).await;
-            if !self.has_turn().await {
+            let should_run = self.should_run().await;
+            if should_run.is_err() {
+                next_at = next_at.min(Instant::now() + OUTAGE_RETRY);
+            }
+            if should_run != Ok(true) {
                 job_failures.clear(J::NAME);
                 continue;
             }
@@ -121,6 +127,8 @@ impl<J: Job> Driver<'_, J> {
                     log::debug!("{}: {failure:?}", J::NAME);
                     if let ServiceError::Internal(cause) = failure {
                         job_failures.fails(J::NAME, cause.to_owned());
+                    } else {
+                        next_at = next_at.min(Instant::now() + OUTAGE_RETRY);
                     }
                 }
                 Err(JobError::LeaseLost) => return,
@@ -128,10 +136,10 @@ impl<J: Job> Driver<'_, J> {
         }
     }
 
-    async fn has_turn(&mut self) -> bool {
-        self.job.is_due(self.api).await.unwrap_or(false)
+    async fn should_run(&mut self) -> Result<bool, ServiceError> {
+        Ok(self.job.is_due(self.api).await?
             && (J::RUNNER != Runner::FirstGateway
-                || is_first_gateway(&*self.api.service.recent_cluster().await, self.gateway.as_str()))
+                || is_first_gateway(&*self.api.service.recent_cluster().await, self.gateway.as_str())))
     }
 
     fn warn(&mut self, cause: String) {

@@ -16,11 +16,14 @@ pub use retry::until_stored;
 
 use crate::error::ServiceError;
 use crate::maintenance::Stored;
+use crate::maintenance::machines::team_clock;
 use crate::state::ClientApi;
 use actix_web::web;
 use lease::{Lease, Lost};
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_chat::Label;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::OperationError;
 use std::time::Duration;
 
 #[expect(async_fn_in_trait, reason = "a job stays on its thread, so its futures need not be `Send`")]
@@ -67,6 +70,11 @@ pub struct JobContext<'a> {
 }
 
 impl<'a> JobContext<'a> {
+    /// The median of the machines' clocks, so that one wrong clock does no harm. It fails if no machine answers in time.
+    pub async fn team_clock(&self) -> Result<Timestamp, ServiceError> {
+        team_clock(&self.api.service.cluster().await).ok_or(ServiceError::Operation(OperationError::Overloaded))
+    }
+
     /// Fails unless the job has `Runner::Lease`.
     pub fn lease(&self) -> Result<&'a Lease<'a>, JobError> {
         self.lease.ok_or_else(|| JobError::Failed("this job has no lease".into()))
