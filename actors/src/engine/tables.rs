@@ -1,11 +1,14 @@
 //! Maps keys to the keyspaces of the engine.
 //!
-//! A keyspace is a log-structured merge tree. Keys that arrive in order are never merged, and other keys are merged
-//! repeatedly. So each frequent kind of key has its own keyspace. Messages of busy channels and keys in posting order
-//! are then written once. Only random idempotency keys are merged.
+//! A keyspace is a log-structured merge (LSM) tree, whose files are SSTables. In this module, a "table" is an SSTable,
+//! and a "merge" is a compaction. The type `Table` is one of the protocol's logical tables. The "journal" is the engine's
+//! write-ahead log, and the "log" is the replication log.
 //!
-//! The log is never merged either. Its old records are dropped as whole tables, because single deletes would leave
-//! tombstones.
+//! Compaction never rewrites keys that arrive in order, but it rewrites other keys repeatedly. So each frequent kind of
+//! key, which its first byte identifies, has its own keyspace. Messages and other keys that grow with time are then
+//! written once, and only random idempotency keys are rewritten.
+//!
+//! Old records of the log are dropped as whole SSTables, because single deletes would leave tombstones.
 //!
 //! `lockstep_protocol::store` defines the meaning of the keys.
 
@@ -26,13 +29,13 @@ const UNMERGED_MAX: u8 = 8;
 /// Turns off the engine's own memtable limit. Above that limit, every batch queues another request for the worker. Once
 /// the queue is full, the worker deadlocks when it adds a request itself.
 const ENGINE_BUFFER_BYTES: u64 = u64::MAX;
-/// The memtable size for the vote and the flush count, which changes with every flush.
+/// The memtable size for the state of Paxos and for the number of flushes, which changes with every flush.
 const META_BUFFER_BYTES: u64 = 4 << 20;
 /// The memtable size for the log. Flushes of the journal wait while the disk writes a table, so tables are small.
 const LOG_BUFFER_BYTES: u64 = 4 << 20;
 /// The memtable size for all rare kinds of keys.
 const REST_BUFFER_BYTES: u64 = 4 << 20;
-/// A memtable grows by this much while two others wait for the worker, as during a long merge. Once four wait, the engine
+/// A memtable may exceed its size by this much while two others wait for the worker, as during a long merge. Once four wait, the engine
 /// stops all writes.
 const OVERFLOW_BYTES: u64 = 16 << 20;
 /// The frequent kinds of keys, sorted: first byte, keyspace, memtable size in bytes. Up to four full memtables of each
@@ -47,7 +50,8 @@ const KINDS: [(u8, &str, u64); 7] = [
     (b'x', "store-x", 4 << 20),
 ];
 
-/// The kinds of cluster version 9: parts of files, and events. Each keyspace is created with its first key. Until then,
+/// The first bytes of the keys that cluster version 9 added: parts of files, and events.
+/// Each keyspace is created with its first key. Until then,
 /// the first release can still open the directory.
 const LATER: &[u8] = b"Pe";
 
@@ -95,7 +99,7 @@ pub(super) struct Tables {
     /// In the order of `KINDS`. Shared, so that earlier clones also see keyspaces that are created later.
     kinds: Arc<[OnceLock<Keyspace>; KINDS.len()]>,
     /// The folder of the keyspace that `compact` works on.
-    compacted: Arc<Mutex<Option<PathBuf>>>,
+    compacting: Arc<Mutex<Option<PathBuf>>>,
     /// Held during `compact`.
     compaction: Arc<Mutex<()>>,
 }
@@ -120,7 +124,7 @@ impl Tables {
             log: open("log", log)?,
             rest: open("store", usual())?,
             kinds,
-            compacted: Arc::default(),
+            compacting: Arc::default(),
             compaction: Arc::default(),
         })
     }
@@ -168,27 +172,27 @@ impl Tables {
     }
 
     /// Starts to write out the full memtables. Their data must be durable in the journal, and no write may run
-    /// meanwhile. Otherwise a table could hold part of a batch that the journal may lose. Returns whether any was full.
+    /// meanwhile. Otherwise a table could hold part of a batch that the journal may lose. Returns whether it has started any.
     pub fn write_out_full(&self) -> Result<bool, TableError> {
-        let mut was_full = false;
+        let mut has_started = false;
         for (keyspace, buffer_bytes) in self.buffers() {
             // After the write-out, the engine's only worker would wait for the end of the compaction.
-            let is_compacted = || crate::lock(&self.compacted).as_deref() == Some(keyspace.path());
+            let is_compacting = || crate::lock(&self.compacting).as_deref() == Some(keyspace.path());
             let bytes = keyspace.tree.active_memtable().size();
             let may_overflow = || bytes <= buffer_bytes + OVERFLOW_BYTES && keyspace.sealed_memtable_count() >= 2;
-            if bytes > buffer_bytes && !may_overflow() && !is_compacted() {
-                was_full |= keyspace.rotate_memtable().map_err(engine_error)?;
+            if bytes > buffer_bytes && !may_overflow() && !is_compacting() {
+                has_started |= keyspace.rotate_memtable().map_err(engine_error)?;
             }
         }
-        Ok(was_full)
+        Ok(has_started)
     }
 
     /// Merges all tables of a keyspace, and drops the overwritten values below `watermark`. May take minutes.
     pub fn compact(&self, keyspace: &Keyspace, watermark: u64) -> Result<(), TableError> {
         let _compaction = self.exclude_compaction();
-        *crate::lock(&self.compacted) = Some(keyspace.path().to_owned());
+        *crate::lock(&self.compacting) = Some(keyspace.path().to_owned());
         let result = keyspace.tree.major_compact(TABLE_BYTES, watermark);
-        *crate::lock(&self.compacted) = None;
+        *crate::lock(&self.compacting) = None;
         result.map_err(|error| engine_error(error.into()))
     }
 

@@ -36,7 +36,7 @@ pub fn declared(charset: Option<&str>) -> &'static Encoding {
 
 /// The likely encoding of a document that declares none, as Firefox guesses it. The bytes may end inside a character.
 ///
-/// Use it only for a text that is shown or searched. A wrong guess must never change what is stored.
+/// Use it only for a text that is shown or searched. A wrong guess must never change a message or a setting.
 pub fn guess(bytes: &[u8]) -> &'static Encoding {
     let sample = &bytes[..bytes.len().min(Encoding::ascii_valid_up_to(bytes) + SAMPLE_BYTES)];
     let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);

@@ -17,7 +17,8 @@
 //!
 //! # Writes: two-phase commit within a view
 //!
-//! The primary locks the channels of the waiting writes, and packs these writes into one *entry* of its log. Then:
+//! The primary locks the chat channels of the waiting writes, so that none changes between its validation and its commit.
+//! It packs these writes into one *entry* of its log. Then:
 //!
 //! ```text
 //! primary                          every replica, including the primary
@@ -28,13 +29,15 @@
 //!    | answers the clients
 //! ```
 //!
+//! A replica votes no if it cannot get the locks in time. The primary then *aborts* the entry, and none of its writes takes effect.
+//!
 //! Raft commits an entry once a majority has it. Lockstep waits for every replica of the view. So each replica has every
 //! confirmed write, and a single surviving one has all the data. The price is that one silent replica stops all writes, and
 //! that two-phase commit alone stays blocked if its primary dies. In both cases the cluster needs a new view.
 //!
 //! # Failures: Bully picks a candidate
 //!
-//! Replicas and witnesses send heartbeats to the primary. If a replica or a witness falls silent, the primary is the
+//! Replicas and witnesses send heartbeats to the primary, which answers each one. If a replica or a witness falls silent, the primary is the
 //! *candidate*: the node that proposes the next view. If the primary falls silent, the other replicas hold a Bully election,
 //! in which the live replica with the highest id becomes the candidate. Any replica will do, because none lacks a
 //! committed entry.
@@ -44,7 +47,8 @@
 //!
 //! # Agreement: Paxos decides the next view
 //!
-//! One instance of Paxos decides view `n + 1`. Its *voters* are the replicas and witnesses of view `n`. A *quorum* is more than
+//! One instance of Paxos decides view `n + 1`. Its votes have nothing to do with those of two-phase commit.
+//! Its *voters* are the replicas and witnesses of view `n`. A *quorum* is more than
 //! half of them, or exactly half including the primary, so any two quorums share a voter.
 //!
 //! 1. The candidate chooses a *ballot*, a number that no other attempt has. It asks the voters to *promise* that they will
@@ -52,14 +56,15 @@
 //! 2. With promises from a quorum, the candidate proposes a view. If voters have reported accepted views, it must propose
 //!    the one with the highest ballot, because that view may be decided already. Otherwise it proposes the voters that
 //!    have replied, with itself as the primary.
-//! 3. The view is decided once a quorum has *accepted* it durably.
+//! 3. The view is decided once a quorum has *accepted* it durably. If its primary is dead, the next view replaces it.
 //!
 //! So at most one side of a partition gets a next view. The old primary cannot continue beside it: a replica that has accepted
 //! a view no longer votes on entries of the old one, and a commit needs every replica's vote.
 //!
 //! Suppose that nodes 2 and 3 of view 7 fail. Node 1 wins the election. With the witnesses it has three of the five votes, so
 //! it decides view 8, with itself as the only replica. This is why witnesses exist. Node 1 cannot know whether the last
-//! entries in its log were committed, so it commits them again in view 8. Then it serves clients. A gateway repeats an
+//! entries in its log were committed, so it commits them in view 8. That is safe, because no client was told that they
+//! failed: an abort is reported only after every replica has logged it. Then it serves clients. A gateway repeats an
 //! unanswered write with the same *idempotency key*, by which the new primary recognises a write that has taken effect.
 //!
 //! # Reads and returning nodes
@@ -87,25 +92,25 @@
 //! - S3: An idempotency key takes effect at most once. S3 and S4 hold until the key expires.
 //! - S4: An operation that was reported as `aborted` never takes effect.
 //! - S5: Any two replicas have applied the same entries in the same order.
-//! - S6: A client that follows events gets each one once and in order, or gets `reset` and reads the state again.
+//! - S6: A client that follows the feed of changes gets each event once and in order, or gets `reset` and reads the state again.
 //!
 //! # Reading order
 //!
 //! - Types: [`ids`], [`view`], [`member`], [`change`], [`log`], [`operation`], [`operator`], [`message`], [`version`],
 //!   [`client_request`], [`wire`].
 //! - Framework: [`machine`], [`storage`], [`route`], [`node`], [`panic_boundaries`].
-//! - Writes: [`lock`], [`replica`], [`coordinator`], [`store`].
+//! - Writes: [`lock`], [`replica`], [`coordinator`] (the primary's side of two-phase commit), [`store`].
 //! - Reads and events: [`read`], [`feed`].
-//! - Failures: [`heartbeat`], [`election`], [`campaign`]. Slow machines: [`delay`], [`probation`].
-//!   Full disks: [`disk_level`]. Older disks: [`log_report`].
+//! - Failures: [`heartbeat`], [`election`], [`campaign`] (Paxos). Slow machines: [`delay`], [`probation`].
+//!   Full disks: [`disk_level`]. Disks that were restored from a snapshot: [`log_report`].
 //! - New nodes: [`bootstrap`], [`sync`]. A new address: [`moving`].
 //! - Reports for operators: [`status`], [`outlook`], [`tally`], [`verify`], [`backup`].
 //! - The checks of the simulator, which is the crate `lockstep-sim`: [`invariant`].
 //!
-//! Rules such as R-5, and section numbers, refer to `docs/internals/protocol.md`. R-12.5 means step 5 of R-12. A view
+//! Comments cite rules such as R-5, and section numbers. Both refer to `docs/internals/protocol.md`. R-12.5 means step 5 of R-12. A view
 //! is *in force* on a node once it is durable there. An entry is *in doubt* while it is logged, but not known to be
-//! committed. A primary *leads* from the start of its view. It *serves* clients only after its view entry is committed
-//! (R-16).
+//! committed. A primary *leads* from the start of its view. It *serves* clients only after the
+//! first entry of the view, its *view entry*, is committed (R-16).
 
 pub mod backup;
 pub mod bootstrap;

@@ -15,6 +15,13 @@ use toml_edit::{DocumentMut, Item};
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Changes(pub BTreeMap<String, Value>);
 
+/// The new text of a settings file.
+pub struct Edit {
+    pub text: String,
+    /// The keys that differ, with their new values. It shows no password.
+    pub summary: String,
+}
+
 impl Changes {
     /// All values that the file or the environment sets.
     pub fn of(file: &Path) -> Result<Self, SettingsError> {
@@ -50,15 +57,15 @@ impl Changes {
         Layers::read(file, own.chain(environment::variables()))?.into_settings()
     }
 
-    /// The new text of a file, or `None` if it has all these values already. A missing file begins with `head`.
-    pub fn applied_to(&self, file: &Path, head: &str) -> Result<Option<String>, SettingsError> {
+    /// `None` if the file has all these values already. A missing file begins with `head`.
+    pub fn applied_to(&self, file: &Path, head: &str) -> Result<Option<Edit>, SettingsError> {
         if !file.exists() {
-            return Ok(Some(format!("{head}\n{}", self.edited("", file)?.unwrap_or_default())));
+            return Ok(self.edited("", file)?.map(|edit| Edit { text: format!("{head}\n\n{}", edit.text), ..edit }));
         }
         self.edited(&text::read(file, "the settings file")?.text, file)
     }
 
-    fn edited(&self, text: &str, file: &Path) -> Result<Option<String>, SettingsError> {
+    fn edited(&self, text: &str, file: &Path) -> Result<Option<Edit>, SettingsError> {
         let path = file.display().to_string();
         let known = toml_file::parse(text, &path)?;
         let changed = Vec::from_iter(self.0.iter().filter(|(key, value)| known.get(*key) != Some(&raw(value))));
@@ -69,10 +76,12 @@ impl Changes {
             SettingsError::File { path: path.clone(), reason }
         };
         let mut document: DocumentMut = text.parse().map_err(|_| unchangeable(first))?;
-        for (key, value) in changed {
+        for (key, value) in &changed {
             set(&mut document, key, value).ok_or_else(|| unchangeable(key))?;
         }
-        Ok(Some(document.to_string()))
+        let summary =
+            Vec::from_iter(changed.iter().map(|(key, value)| format!("{key} = {}", raw(value).shown()))).join(", ");
+        Ok(Some(Edit { text: document.to_string(), summary }))
     }
 }
 
@@ -114,7 +123,7 @@ mod tests {
     use super::*;
 
     fn edited(text: &str, value: impl Into<Value>) -> Result<Option<String>, SettingsError> {
-        Changes([("a.b".to_owned(), value.into())].into()).edited(text, Path::new("x.toml"))
+        Ok(Changes([("a.b".to_owned(), value.into())].into()).edited(text, Path::new("x.toml"))?.map(|edit| edit.text))
     }
 
     #[test]
@@ -141,6 +150,13 @@ mod tests {
         ] {
             assert_eq!(edited(old, value).expect(old), None, "{old}");
         }
+    }
+
+    #[test]
+    fn the_summary_has_only_the_changed_keys_and_no_password() {
+        let changes = Changes([("a.b".into(), 1.into()), ("a.proxy".into(), "http://ada:secret@proxy".into())].into());
+        let edit = changes.edited("a.b = 1", Path::new("x.toml")).expect("TOML").expect("a change");
+        assert_eq!(edit.summary, r#"a.proxy = "http:***@proxy""#);
     }
 
     #[test]

@@ -30,7 +30,7 @@ mod toml_file;
 mod values;
 
 pub use bounds::{BOUNDS, Bound};
-pub use changes::Changes;
+pub use changes::{Changes, Edit};
 pub use environment::ignore_variables_of;
 pub use error::SettingsError;
 pub use forms::is_address;

@@ -5,7 +5,7 @@ use crate::known_nodes::KnownNodes;
 use lockstep_actors::storage::guard::RESERVE;
 use lockstep_gateway::maintenance::contacts::Contacts;
 use lockstep_net::tls::Certified;
-use lockstep_settings::{Changes, Settings};
+use lockstep_settings::{Changes, Edit, Settings};
 use nix::unistd::geteuid;
 use std::fmt::Display;
 use std::fs::{self, DirBuilder, File, TryLockError};
@@ -187,11 +187,10 @@ impl Folder {
     /// Leaves the file alone if no value changes, because it may be read-only, or belong to a tool such as Ansible.
     pub fn change_settings(&self, changes: &Changes) -> Result<(), SetupError> {
         let file = self.settings();
-        let Some(text) = changes.applied_to(&file, HEAD)? else { return Ok(()) };
+        let Some(Edit { text, summary }) = changes.applied_to(&file, HEAD)? else { return Ok(()) };
         let unchangeable = |cause: &dyn Display| {
-            let values = Vec::from_iter(changes.0.iter().map(|(key, value)| format!("{key} = {value}"))).join(", ");
             SetupError(format!(
-                "{} cannot be changed: {cause}. Give it these values yourself: {values}",
+                "{} cannot be changed: {cause}. Give it these values yourself: {summary}",
                 file.display()
             ))
         };

@@ -124,11 +124,11 @@ fn decoded(base64: &str) -> Packed {
 }
 
 /// Limits the requests that make the gateway look up or contact a host of the caller's choice.
-fn count_contact(context: &Context<'_>) -> Result<(), ApiError> {
+fn admit_outgoing_request(context: &Context<'_>) -> Result<(), ApiError> {
     context.api.device_quotas.admit(context.me()?)
 }
 
-/// The cause tells which names and ports the server's own network has, so only an admin sees it.
+/// The cause of a failure reveals which hosts and ports the server's own network has, so only an admin sees it.
 async fn shown_cause(context: &Context<'_>, fault: &OutgoingError) -> String {
     log::info!("push: the address of a device fails: {fault}");
     if context.require_admin().await.is_ok() {
@@ -147,7 +147,7 @@ async fn checked(context: &Context<'_>, new: NewDevice) -> Result<Subscribed, Ap
     if !subscription(&subscribed).has_valid_keys() {
         return Err(Invalid::new("keys", "must be `p256dh` and `auth` of the browser's subscription, in Base64").into());
     }
-    count_contact(context)?;
+    admit_outgoing_request(context)?;
     let allowed = context.api.outgoing.policy.check(subscribed.endpoint.as_str()).await;
     if let Err(fault) = allowed {
         return Err(Invalid::new("endpoint", shown_cause(context, &fault).await).into());
@@ -164,7 +164,7 @@ impl Endpoint for Add {
     type Answer<'a> = DeviceJson;
 
     async fn handle(self, context: &Context<'_>, new: NewDevice) -> Answered<Self> {
-        // Without a proof, nobody may make the gateway look up a name.
+        // This read authenticates the caller. It comes first, so that a stranger cannot cause a DNS lookup.
         let known = devices(context).await?;
         let subscribed = checked(context, new).await?;
         // The same device keeps its id, and so the pushes that wait for it.
@@ -204,7 +204,7 @@ pub(super) struct PushTest {
 }
 
 async fn test(context: &Context<'_>, Device { id, subscribed }: &Device) -> Result<PushTest, ApiError> {
-    count_contact(context)?;
+    admit_outgoing_request(context)?;
     let api = context.api;
     let tag = api.service.read_as_operator(ReadLanguage { user: context.me()? }).await?;
     let language = api.outgoing.languages.get(tag.as_ref());

@@ -116,6 +116,7 @@ impl Stamper<'_> {
     }
 
     /// A message never loses a `Note::PostedAt`. Its removal deletes the key of its edited text, even if it has none.
+    /// A deletion does so, too, which costs only a fresh read.
     fn posting_times(&self, key: &[u8], value: Option<&[u8]>) {
         match (key, value) {
             ([b'o', names @ ..], Some(new)) if notes::stored_posting_time(new).is_some() => {

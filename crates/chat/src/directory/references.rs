@@ -1,4 +1,4 @@
-//! Looks up the accounts, channels and threads that some messages refer to. Slack's form of a message needs them.
+//! Looks up the accounts, channels and threads that some messages refer to. Slack's API needs them to render a message.
 
 use crate::accounts::attributes::{self, AccountKind, Profile};
 use crate::channels::{self, renames};
@@ -15,13 +15,14 @@ use crate::{accounts, mail};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Further entries of each list are ignored.
+/// The most entries of each list in `Referred`. Any beyond these are ignored.
 pub const REFERENCES_MAX: usize = 5_000;
-/// Only the first replies of a thread tell who has answered. All threads of a read share `PAGE_MAX` replies.
+/// The authors of only this many replies of a thread are listed. All threads of a read share `PAGE_MAX` replies.
 const REPLIES_MAX: u32 = 100;
-/// A read of more names does not run on the storage thread, which writes the votes.
+/// A read of more names runs on another thread, because on the storage thread it would delay commits.
 const FEW: usize = 8;
 
+/// The request. Its response is `References`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Referred {
     pub users: BTreeSet<UserName>,
@@ -30,15 +31,16 @@ pub struct Referred {
     pub channels: BTreeSet<ChannelName>,
     /// The first messages of threads.
     pub roots: BTreeSet<Timestamp>,
+    /// The threads whose repliers are wanted.
     pub repliers: BTreeSet<Timestamp>,
 }
 
 /// Leaves out all that does not exist, or that the reader may not see.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct References {
-    /// With the public attributes. The bots of a cluster with accounts also get confirmed addresses.
+    /// With the public attributes. A bot that reads them also gets confirmed email addresses, if the cluster has accounts.
     pub users: BTreeMap<UserName, Profile>,
-    /// The key for each name of a public channel.
+    /// For each current or former name of a public channel, its permanent first name.
     pub channels: BTreeMap<ChannelName, ChannelName>,
     /// Author and text. The texts beyond `PAGE_BYTES_MAX` are empty.
     pub roots: BTreeMap<Timestamp, (UserName, String)>,

@@ -42,12 +42,13 @@ pub(crate) fn posted(context: &mut Context<'_, '_, '_>, channel: &ChannelName, c
             encode(&EveryoneMention { sender: sender.clone(), is_for_active: call == Some(true) }),
         );
     }
-    thread.map_or(Ok(()), |(thread, _)| replied(store, sender, (channel, thread), id))
+    let Some((thread, _)) = thread else { return Ok(()) };
+    follows::sign_reply(store, sender, (channel, thread), id);
+    replied(store, context.user, (channel, thread), id)
 }
 
-fn replied(store: &mut Overlay<'_>, sender: &UserName, place: MessageKey<'_>, id: Timestamp) -> Result<()> {
+fn replied(store: &mut Overlay<'_>, author: &UserName, place: MessageKey<'_>, id: Timestamp) -> Result<()> {
     let (channel, thread) = place;
-    follows::sign_reply(store, sender, place, id);
     let Followers { is_set_up, resting } = store.read(&keys::followers(thread))?.unwrap_or_default();
     let mut woken = BTreeSet::from_iter(resting);
     woken.extend(mentions::named_by(store, (channel, id))?.into_iter().flatten());
@@ -66,10 +67,10 @@ fn replied(store: &mut Overlay<'_>, sender: &UserName, place: MessageKey<'_>, id
             woken.insert(user);
         }
     }
-    woken.insert(sender.clone());
+    woken.insert(author.clone());
     woken.iter().try_for_each(|user| follows::wake(store, user, place, id))?;
     store.put(keys::followers(thread), encode(&Followers { is_set_up: true, resting: Vec::new() }));
-    follows::settle(store, sender, place)
+    follows::settle(store, author, place)
 }
 
 /// The authors of a thread's messages, and the users whom its first message names.

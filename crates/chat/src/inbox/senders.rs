@@ -63,6 +63,22 @@ mod tests {
     }
 
     #[test]
+    fn a_reply_under_another_name_lets_its_author_follow_the_thread() {
+        let mut cluster = team(14);
+        let thread = cluster.posts_text("ada", "Who deploys?");
+        cluster.replies("eve", thread, "Not me");
+        posts(
+            &mut cluster,
+            "Me",
+            r#"{"username":"Bob on IRC"}"#,
+            Some(PostPart::Reply { to: thread, is_shown: false }),
+        );
+
+        let answer = cluster.replies("ada", thread, "Thanks");
+        assert_eq!(cluster.inbox("bob").last(), Some(&(answer, Reason::Reply)));
+    }
+
+    #[test]
     fn a_person_who_wants_all_messages_gets_those_of_their_webhook() {
         let mut cluster = team(14);
         cluster.chooses("bob", Level::All);

@@ -101,7 +101,7 @@ impl<J: Job> Driver<'_, J> {
         loop {
             next_at = wait(J::SCHEDULE, next_at).await;
             let should_run = self.should_run().await;
-            if should_run.is_err() {
+            if should_run.as_ref().is_err_and(is_outage) {
                 next_at = next_at.min(Instant::now() + OUTAGE_RETRY);
             }
             if should_run != Ok(true) {
@@ -127,7 +127,7 @@ impl<J: Job> Driver<'_, J> {
                     log::debug!("{}: {failure:?}", J::NAME);
                     if let ServiceError::Internal(cause) = failure {
                         job_failures.fails(J::NAME, cause.to_owned());
-                    } else {
+                    } else if is_outage(&failure) {
                         next_at = next_at.min(Instant::now() + OUTAGE_RETRY);
                     }
                 }
@@ -149,6 +149,10 @@ impl<J: Job> Driver<'_, J> {
             self.logged = Some((cause, Instant::now()));
         }
     }
+}
+
+fn is_outage(error: &ServiceError) -> bool {
+    matches!(error, ServiceError::Operation(error) if error.is_retryable())
 }
 
 async fn recovering<F: Future>(api: &ClientApi, job: &'static str, work: F) -> F::Output {

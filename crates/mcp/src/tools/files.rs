@@ -81,9 +81,11 @@ impl Tool for ReadFile {
         let start = start.ok_or_else(|| Invalid::new("cursor", "must be the `next_cursor` of the previous page"))?;
         let end = start.saturating_add(PAGE_BYTES).min(info.bytes);
         let bytes = content(session, id, start..end).await?;
-        let head = content(session, id, 0..MARK_BYTES.min(info.bytes)).await?;
-        let is_pdf = info.kind.as_str() == "application/pdf";
-        let page = if is_pdf { None } else { text_of(&head, &bytes, end == info.bytes) };
+        let page = match start {
+            _ if info.kind.as_str() == "application/pdf" => None,
+            0 => text_of(&bytes, &bytes, end == info.bytes),
+            _ => text_of(&content(session, id, 0..MARK_BYTES.min(info.bytes)).await?, &bytes, end == info.bytes),
+        };
         match page {
             Some((text, _)) if end == info.bytes => result["text"] = text.into(),
             Some((text, length)) => {

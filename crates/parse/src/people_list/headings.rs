@@ -40,7 +40,7 @@ const KNOWN: [(Heading, &str); 11] = [
     nombrecompleto nomecompleto 氏名 姓名",
     ),
     (Heading::DisplayName, "displayname anzeigename nomdaffichage nomaffiche"),
-    (Heading::GivenName, "firstname first givenname forename vorname prenom voornaam fornamn imie 名"),
+    (Heading::GivenName, "firstname first givenname forename primernombre vorname prenom voornaam fornamn imie 名"),
     (
         Heading::FamilyName,
         "lastname last familyname surname nachname familienname nomdefamille apellido apellidos primerapellido \
@@ -71,12 +71,15 @@ const FOREIGN: &str = "manager supervisor boss reportsto lead assistant assisten
 /// A heading that begins or ends with such a word names a status.
 const STATUS_FIRST: &str = "statut etat estado";
 const STATUS_LAST: &str = "status 状態 ステータス";
+/// With such a word, a status says nothing about whether the person has left.
+const OTHER_STATUS: &str = "marital civil limit mfa 2fa 2sv password licens";
 const DISABLED: &str = "disabled suspended deactivated inactive archived deleted deletion blocked blockcredential \
     terminat isbot gesperrt deaktiviert austritt desactive";
 
 /// Only these values of a status lead to an invitation. Any other wording may mean that the person has left.
-const ACTIVE: &str = "active enabled employed current fulltime parttime member admin owner primaryowner invited staged \
-    provisioned aktiv aktiviert vollzeit teilzeit mitglied actif membre activo activa 有効 在籍";
+const ACTIVE: &str = "active enabled employed current fulltime parttime contractor intern onboarding leave onleave member \
+    admin owner primaryowner invited staged provisioned pendinguseraction passwordexpired lockedout recovery aktiv aktiviert \
+    vollzeit teilzeit mitglied actif membre activo activa 有効 在籍";
 const GUEST: &str = "guest gast invite external extern externe";
 const YES: &str = "true yes y x 1 wahr ja vrai oui";
 const NO: &str = "false no n 0 falsch nein faux non";
@@ -110,6 +113,7 @@ impl Heading {
             None if mentions(FOREIGN) => Self::Foreign,
             None if mentions(MAIL) && consists_of(key, &[MAIL, BESIDE_MAIL]) => Self::Address,
             None if mentions(MAIL) && consists_of(key, &[MAIL, BESIDE_MAIL, SECOND]) => Self::SecondAddress,
+            None if mentions(OTHER_STATUS) => Self::Unknown,
             None if mentions(DISABLED) => Self::Disabled,
             None if STATUS_FIRST.split(' ').any(|word| key.starts_with(word)) => Self::Status,
             None if STATUS_LAST.split(' ').any(|word| key.ends_with(word)) => Self::Status,
@@ -138,8 +142,8 @@ impl Heading {
     }
 }
 
-/// An empty cell counts, too. A remark in parentheses is ignored.
+/// An empty cell counts, too, and so does the date `0000-00-00`. A remark in parentheses is ignored.
 fn is_one_of(lists: &[&str], cell: &str) -> bool {
     let key = key(cell.split(" (").next().unwrap_or(cell));
-    cell.trim_matches([' ', '-']).is_empty() || lists.iter().any(|words| has(words, &key))
+    ["", "-", "0000-00-00"].contains(&cell.trim()) || lists.iter().any(|words| has(words, &key))
 }

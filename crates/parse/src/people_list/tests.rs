@@ -64,7 +64,7 @@ fn only_a_status_that_is_known_as_active_leads_to_an_invitation() {
         ("Active", "yes", "until May", "Inactive"),
         ("Is Deleted", "False", "True", "Inactive"),
         ("AccountDisabled", "0", "True", "Inactive"),
-        ("Termination date", "", "2024-05-31", "Inactive"),
+        ("Termination date", "0000-00-00", "2024-05-31", "Inactive"),
         ("is_bot", "False", "True", "Inactive"),
         ("is_guest", "False", "True", "Guest"),
     ] {
@@ -82,6 +82,7 @@ fn a_name_keeps_all_its_parts_in_the_order_of_its_language() {
             "kim/김 민준/kim@x.kr | jo/ジョン スミス/jo@x.jp",
         ),
         ("Nombre;Primer apellido;Segundo apellido;Email\nAna;Paz;Gil;ana@x.es", "ana/Ana Paz Gil/ana@x.es"),
+        ("Primer nombre;Segundo nombre;Apellidos;Email\nAna;Luz;Paz;ana@x.es", "ana/Ana Luz Paz/ana@x.es"),
         ("Voornaam;Tussenvoegsel;Achternaam;Email\nJan;van der;Berg;jan@x.nl", "jan/Jan van der Berg/jan@x.nl"),
     ]);
 }
@@ -123,8 +124,8 @@ fn the_exports_of_directories_are_read() {
         (
             "First Name [Required],Last Name [Required],Email Address [Required],\
              New Primary Email [UPLOAD ONLY],Status [READ ONLY],Recovery Email,Work Secondary Email,\
-             Home Address,Manager Email\n\
-             Ann,Alpha,ann@x.org,,Active,a@y.org,,Elm St,bo@x.org\n\
+             Home Address,Manager Email,Gemini Limit Status [READ ONLY]\n\
+             Ann,Alpha,ann@x.org,,Active,a@y.org,,Elm St,bo@x.org,NOT_APPROACHING_LIMIT\n\
              Ex,Roe,ex@x.org,,Suspended,,,,",
             "ann/Ann Alpha/ann@x.org | 3 Inactive",
         ),

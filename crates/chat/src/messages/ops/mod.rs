@@ -1,4 +1,4 @@
-//! The operations on messages.
+//! The replicated writes of messages: posting, editing and deleting them, and removing a file from one.
 
 mod edit;
 mod post;
