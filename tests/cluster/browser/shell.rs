@@ -127,7 +127,8 @@ fn the_switcher_finds_a_channel_by_its_words(team: &mut Team) {
     team.ada.wait_for("[role=combobox][aria-activedescendant=place-0]");
     // Only the server knows this channel, and Enter comes before its answer.
     team.ada.type_keys(&format!("esign thinking{ENTER}"));
-    team.until(r#"location.pathname === "/c/design-thinking" && document.title === "(2) #design-thinking · Lockstep""#);
+    // Two direct messages are new, and so are the six channels to which Bob has added her.
+    team.until(r#"location.pathname === "/c/design-thinking" && document.title === "(8) #design-thinking · Lockstep""#);
 }
 
 fn the_arrow_of_a_phone_counts_news_and_leads_home(team: &mut Team) {
