@@ -53,8 +53,19 @@ pub fn shares() -> Shares {
 
 fn reported_bytes() -> u64 {
     let machine = nix::sys::sysinfo::sysinfo().map_or(u64::MAX, |info| info.ram_total());
+    let meminfo = std::fs::read_to_string("/proc/meminfo").unwrap_or_default();
     let groups = std::fs::read_to_string("/proc/self/cgroup").unwrap_or_default();
-    group_limit(&groups, Path::new("/sys/fs/cgroup")).unwrap_or(u64::MAX).min(machine)
+
+    let limits = [meminfo_total_bytes(&meminfo), group_limit(&groups, Path::new("/sys/fs/cgroup"))];
+    limits.into_iter().flatten().fold(machine, u64::min)
+}
+
+/// An LXC container, as in Proxmox, cannot see the control group that has its limit, and `sysinfo` reports the memory
+/// of the host. Only `/proc/meminfo` shows the limit there.
+fn meminfo_total_bytes(meminfo: &str) -> Option<u64> {
+    let total = meminfo.lines().find_map(|line| line.strip_prefix("MemTotal:"))?;
+    let kibibytes = total.trim().strip_suffix(" kB")?.parse::<u64>().ok()?;
+    kibibytes.checked_mul(1_024).filter(|bytes| *bytes > 0)
 }
 
 /// `groups` has lines such as `0::/a/b` in cgroup v2, and `4:memory:/a/b` in v1. A container may see only the root of
@@ -101,6 +112,16 @@ mod tests {
     fn a_container_of_cgroup_v1_finds_its_limit_at_the_root() {
         let files = [("memory/memory.limit_in_bytes", "500\n")];
         assert_eq!(limit("5:cpu:/docker/1\n4:memory:/docker/1\n", &files), Some(500));
+    }
+
+    #[test]
+    fn an_lxc_container_finds_its_limit_in_meminfo() {
+        let meminfo = "MemTotal:        1048576 kB\nMemFree:          524288 kB\n";
+        assert_eq!(meminfo_total_bytes(meminfo), Some(1_024 * MIB));
+
+        for unusable in ["", "MemFree: 1 kB", "MemTotal: 0 kB", "MemTotal: 1 MB"] {
+            assert_eq!(meminfo_total_bytes(unusable), None, "{unusable}");
+        }
     }
 
     #[test]

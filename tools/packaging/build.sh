@@ -65,6 +65,7 @@ debian_package() {
   mv "$tree" "$root/usr"
   mv "$root"/usr/share/zsh/{site-functions,vendor-completions}
   gzip -9 --no-name <CHANGELOG.md >"$root/usr/share/doc/lockstep/changelog.gz"
+  install -D --mode 644 src/cli/server/needrestart.conf "$root/usr/share/lockstep/needrestart.conf"
   for script in postinst prerm postrm; do
     install "tools/packaging/debian/$script.sh" "$root/DEBIAN/$script"
   done
@@ -80,7 +81,7 @@ Depends: $depends, ca-certificates, passwd
 Section: net
 Priority: optional
 Description: team messaging that does not lose, double or reorder a message
- Lockstep has a web page for people, and an HTTP API for programs. It runs on
+ Lockstep has a web app for people, and an HTTP API for programs. It runs on
  one machine, or as a cluster that keeps serving when a machine fails.
 EOF
   (cd "$root" && find usr -type f -print0 | sort -z | xargs -0 md5sum >DEBIAN/md5sums)

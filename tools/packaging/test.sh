@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs the Debian package in a clean container with systemd, and signs the first admin in over HTTPS.
 # Then it upgrades the package, also from an apt repository, removes and purges it, and tries the archive.
-# At last it follows the recipe of docs/run/two-teams.md.
+# At last it follows the recipe for two teams in docs/operate/reverse-proxy.md.
 # The container has only loopback. Pebble, a test authority for ACME, and the client join that network.
 # It needs Debian, root and a container engine. It installs the other tools, and keeps its image of Debian.
 #
@@ -11,7 +11,7 @@ set -Eeuo pipefail
 cd "$(dirname "$0")/../.."
 source .ci/steps.sh
 
-image=lockstep-test-debian:2 name="lockstep-package-$$" host=chat.example.test
+image=lockstep-test-debian:3 name="lockstep-package-$$" host=chat.example.test
 network=() servers=() project="$PWD"
 trap 'kill "${servers[@]}" 2>/dev/null || true; docker rm --force "$name" >/dev/null; rm -rf --one-file-system "$scratch"' EXIT
 trap 'echo "FAILED in line $LINENO: $BASH_COMMAND" >&2; inside journalctl --unit lockstep --lines 30 --no-pager >&2' ERR
@@ -28,11 +28,21 @@ browser() {
 
 has_the_message() { [[ "$(browser /v1/channels/general/messages)" == *"first words"* ]]; }
 
+# Replaces the program as an update does, and lets needrestart restart services without asking, as it does on Ubuntu.
+needrestart_skips_the_service() {
+  local before
+  before="$(property MainPID)"
+  inside "cp $1 $1.new; mv $1.new $1"
+  inside needrestart -b -l -r l | grep 'NEEDRESTART-SVC: lockstep.service'
+  inside needrestart -l -r a
+  [[ "$(property MainPID)" == "$before" ]]
+}
+
 debian() {
   packages debootstrap pebble openssl curl util-linux apt-utils gnupg
   docker image inspect "$image" >/dev/null 2>&1 && return
-  debootstrap --variant=minbase --include=systemd,ca-certificates,sudo,nginx "$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)" \
-    "$scratch/debian" | tail -n 3
+  debootstrap --variant=minbase --include=systemd,ca-certificates,sudo,nginx,needrestart \
+    "$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)" "$scratch/debian" | tail -n 3
   # These units would act on the kernel, which the container shares.
   chroot "$scratch/debian" systemctl --quiet mask systemd-{sysctl,binfmt,modules-load,pstore,random-seed}.service \
     proc-sys-fs-binfmt_misc.automount sys-kernel-{config,debug,tracing}.mount getty.target timers.target
@@ -41,9 +51,12 @@ debian() {
 }
 
 # With SYS_ADMIN, systemd can write to the container's own cgroups, and applies the hardening of the unit.
+# Docker's default AppArmor profile would deny every mount, whatever the capabilities.
+# SYS_PTRACE lets needrestart inspect the processes of other users.
 container() {
   # shellcheck disable=SC2016
   docker run --detach --name "$name" --network none --add-host "$host:127.0.0.1" --cgroupns private --cap-add SYS_ADMIN \
+    --cap-add SYS_PTRACE --security-opt apparmor=unconfined \
     --sysctl net.ipv4.ip_unprivileged_port_start=1024 --env container=docker --tmpfs /run \
     --volume "$PWD/target/packages:/packages:ro" "$image" sh -ec '
       for tree in $(findmnt --noheadings --list --types cgroup,cgroup2 --output TARGET); do mount -o remount,bind,rw $tree; done
@@ -88,9 +101,11 @@ first_admin() {
 upgrade() {
   local before
   before="$(property MainPID)"
-  inside 'dpkg --install lockstep_*.deb'
+  # An upgrade from a release without the rule for needrestart creates it.
+  inside 'rm /etc/needrestart/conf.d/lockstep.conf; dpkg --install lockstep_*.deb'
   [[ "$(property MainPID)" != "$before" ]]
   eventually has_the_message
+  needrestart_skips_the_service /usr/bin/lockstep
   # A stopped server stays stopped.
   inside 'systemctl stop lockstep; dpkg --install lockstep_*.deb'
   [[ "$(property ActiveState)" == inactive ]]
@@ -152,6 +167,7 @@ removal() {
   eventually has_the_message
   inside dpkg --purge lockstep
   [[ "$(property ActiveState) $(property LoadState)" == "inactive not-found" ]]
+  inside test ! -e /etc/needrestart/conf.d/lockstep.conf
 }
 
 # The archive's program serves the data that the purge has left.
@@ -159,10 +175,11 @@ archive() {
   typed 'tar -xf lockstep-*-linux-*.tar.gz --strip-components 1 --no-overwrite-dir -C /usr/local'
   typed lockstep service install
   eventually has_the_message
+  needrestart_skips_the_service /usr/local/bin/lockstep
 }
 
 # recipe HEADING: the commands for two teams, with this test's host names.
-recipe() { printed docs/run/two-teams.md "$1" | sed 's/example\.com/example.test/g'; }
+recipe() { printed docs/operate/reverse-proxy.md "$1" | sed 's/example\.com/example.test/g'; }
 
 # Saves the recipe for nginx, and one certificate for both names.
 prepare_nginx() {
@@ -172,8 +189,8 @@ prepare_nginx() {
   docker cp --quiet "$scratch/root.pem" "$name:/etc/ssl/chat.example.com/certificate.pem"
   docker cp --quiet "$scratch/key.pem" "$name:/etc/ssl/chat.example.com/key.pem"
 
-  awk '/^```/ { inside = $0 == "```nginx" && !seen++; next } inside' docs/run/proxy.md | sed '/server_name/s/\.com/.test/' |
-    docker exec --interactive "$name" tee /etc/nginx/conf.d/lockstep.conf >/dev/null
+  awk '/^```/ { inside = $0 == "```nginx" && !seen++; next } inside' docs/operate/reverse-proxy.md |
+    sed '/server_name/s/\.com/.test/' | docker exec --interactive "$name" tee /etc/nginx/conf.d/lockstep.conf >/dev/null
 }
 
 two_teams() {

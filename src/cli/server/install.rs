@@ -5,6 +5,7 @@
 //!
 //! The unit is made from the settings. The copy in the folder is not used, because the service can change that file.
 
+use super::needrestart;
 use super::unit::{USER, Unit, installed_program};
 use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::SETTINGS_FILE;
@@ -43,6 +44,7 @@ pub fn install_folders(folders: &[PathBuf], may_be_open: bool) -> Result<ExitCod
         std::fs::write(&file, unit).map_err(failed)?;
         chown_to_user(folder)?;
     }
+    needrestart::exclude_services();
     execute("systemctl", ["daemon-reload"])?;
     for Service { file_name, .. } in &services {
         execute("systemctl", ["enable", "--now", file_name])?;

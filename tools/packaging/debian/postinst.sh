@@ -5,6 +5,7 @@ set -e
 case "$1" in configure | abort-remove) ;; *) exit 0 ;; esac
 disabled=/var/lib/lockstep-disabled-units
 service=/etc/systemd/system/lockstep.service
+needrestart=/etc/needrestart/conf.d/lockstep.conf
 
 runs_our_program() {
   [ -f "$1" ] && [ "$(realpath -mq "$(sed -En 's/^ExecStart="?([^" ]*).*/\1/p' "$1")")" = /usr/bin/lockstep ]
@@ -21,6 +22,12 @@ restart() {
     /usr/bin/lockstep service restart -- deb-systemd-invoke try-restart lockstep.service || true
   fi
 }
+
+# needrestart runs when apt ends, and would restart the services without waiting for the other machines.
+# The rule is not a conffile, because `lockstep service install` creates it too.
+if [ ! -e "$needrestart" ] && [ ! -L "$needrestart" ]; then
+  install -D --mode 644 /usr/share/lockstep/needrestart.conf "$needrestart"
+fi
 
 if runs_our_program "$service"; then
   restart

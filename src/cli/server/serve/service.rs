@@ -9,6 +9,7 @@ use crate::cli::common::{CommandError, block_on};
 use crate::cli::server::install::{
     add_user, chown_to_user, execute, install_folders, program, refuse_closed_parents, require,
 };
+use crate::cli::server::needrestart;
 use crate::cli::server::unit::{self, Paths, USER};
 use crate::settings::Settings;
 use clap::{Args, Subcommand};
@@ -134,6 +135,7 @@ fn install(plan: &Plan, program: &Path, admin: Option<UserName>) -> Result<ExitC
         complain(format_args!("lockstep: the change failed, and {UNIT} was restarted"));
     }
     written?;
+    needrestart::exclude_services();
     say(format_args!("{UNIT} is started, and starts with this machine. Its log: journalctl -u lockstep"));
     block_on(async {
         let operator = Operator::new(&plan.folder.settings(), 3 * TIMEOUT)?;
