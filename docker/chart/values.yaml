@@ -1,4 +1,4 @@
-# The values of Lockstep's chart. docs/run/kubernetes.md has the recipes.
+# The values of Lockstep's chart. docs/operate/kubernetes.md has the recipes.
 
 # Required: the address that people open, such as https://chat.example.com. The Ingress takes its host from it.
 url: ""
@@ -17,7 +17,7 @@ nodes:
   replicas: 3
   spread: required # required: each pod needs a host of its own. preferred: pods may share a host.
   storage: {size: 20Gi, className: ""} # Fixed after the installation. An empty class is the default one.
-  resources:
+  resources: # The caches are sized for the memory limit, or for the request if there is no limit.
     requests: {cpu: 250m, memory: 512Mi}
   nodeSelector: {}
   tolerations: []
@@ -33,7 +33,7 @@ gateways:
   tolerations: []
   podAnnotations: {}
 
-# Tables of config/default.toml, for all processes. A change restarts the pods one by one.
+# Tables of config/default.toml, for all processes. A change restarts the pods one by one, and needs a healthy cluster.
 settings:
   gateway:
     # The network of the Ingress controller's pods. Without it, all people share the limits on wrong passwords.

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Follows the recipes of docs/run/kubernetes.md, inside the container of test.sh.
+# Follows the recipes of docs/operate/kubernetes.md, inside the container of test.sh.
 set -Eeuo pipefail
 : "${LOCKSTEP_TEST_HOST:?this script deletes volumes, so it needs its own cluster. Run docker/kubernetes/test.sh}"
 trap 'echo "FAILED in line $LINENO: $BASH_COMMAND" >&2; kubectl get pods >&2; lockstep status >&2' ERR
@@ -55,6 +55,7 @@ eventually prints 'status 200' get "$url/readyz"
 prints 'status 401' get "$url/v1/channels"
 prints 'status 404' get "$url/metrics"
 prints 20971520 get "$url/v1/limits"
+prints '^536870912$' kubectl exec lockstep-node-1 --container node -- printenv LOCKSTEP__MEMORY__TOTAL_BYTES
 prints sesame kubectl exec lockstep-gateway-1 -- cat /etc/lockstep/files/mail-password
 prints 'lockstep_ready 1' kubectl get --raw /api/v1/namespaces/default/pods/lockstep-gateway-1:7201/proxy/metrics
 prints "$url/" lockstep user add admin --admin
@@ -79,10 +80,13 @@ pod_ids >restarted
 prints '^0$' grep -cFf grown restarted
 lockstep status
 
-say "under load: a node outside the view is not ready, and then no other one may be evicted"
+say "under load: a node outside the view is not ready, and then no other one may be evicted or restarted"
 lockstep drain 2
 kubectl wait pdb/lockstep-node --for 'jsonpath={.status.disruptionsAllowed}=0' --timeout 2m
 prints 'disruption budget' evict lockstep-node-3
+prints 'pre-upgrade' change settings.gateway.stop_delay_ms=6000
+prints 'The upgrade was refused' kubectl logs job/lockstep-health-check
+prints '^7$' grep -cFf restarted <(pod_ids)
 lockstep drain 2 --end
 eventually is_healthy 4 3
 

@@ -16,7 +16,7 @@ containers:
     # A node checks its data at the start. It gets an hour for that.
     startupProbe: {tcpSocket: {port: metrics}, periodSeconds: 2, failureThreshold: 1800}
     livenessProbe: {httpGet: {path: /metrics, port: metrics}, timeoutSeconds: 5, failureThreshold: 6}
-    # Ready means in the view, so restarts and evictions wait for a node that still copies data.
+    # Ready means in the view, so evictions wait for a node that still copies data, and a rollout for each restarted node.
     # `lockstep health` would pass for such a node.
     readinessProbe:
       exec:

@@ -1,5 +1,36 @@
 {{/* The parts that pods share. */}}
 
+{{/* The pods of a StatefulSet. Takes the root context, and `node` or `gateway`. */}}
+{{- define "lockstep.podTemplate" -}}
+{{- $root := first . -}}
+{{- $component := last . -}}
+{{- $values := get $root.Values (print $component "s") -}}
+{{- $labels := include "lockstep.selector" . | fromYaml -}}
+{{- $selector := dict "matchLabels" $labels | toJson -}}
+metadata:
+  labels: {{ toJson $labels }}
+  annotations:
+    # The sum leaves out the seeds, so that a new data node restarts no other pod.
+    checksum/settings: {{ list $root.Values.url $root.Values.settings | toJson | sha256sum | quote }}
+    kubectl.kubernetes.io/default-container: {{ $component }}
+    {{- $scrape := dict "prometheus.io/scrape" "true" "prometheus.io/port" "7201" }}
+    {{- mergeOverwrite $scrape $values.podAnnotations | toYaml | nindent 4 }}
+spec:
+  terminationGracePeriodSeconds: 90
+  affinity:
+    podAntiAffinity:
+      {{- if eq $values.spread "required" }}
+      requiredDuringSchedulingIgnoredDuringExecution:
+        - {topologyKey: kubernetes.io/hostname, labelSelector: {{ $selector }}}
+      {{- end }}
+      preferredDuringSchedulingIgnoredDuringExecution:
+        {{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
+        - {weight: 100, podAffinityTerm: {topologyKey: {{ . }}, labelSelector: {{ $selector }}}}
+        {{- end }}
+  {{- include (print "lockstep.containers." $component) $root | nindent 2 }}
+  {{- include "lockstep.pod" (list $root $values) | nindent 2 }}
+{{- end }}
+
 {{/* Takes the root context and the component's values. It ends with `volumes`, so that the caller can add one. */}}
 {{- define "lockstep.pod" -}}
 {{- $values := (first .).Values -}}
@@ -54,6 +85,10 @@ volumeMounts:
   {{- end }}
 env:
   - {name: LOCKSTEP_CONFIG, value: /etc/lockstep/settings/lockstep.toml}
+  {{- /* Without a limit, Lockstep would size its caches for the memory of the whole host. */}}
+  {{- if not (or (dig "limits" "memory" "" (last . | default dict)) (dig "memory" "total_bytes" 0 $root.Values.settings)) }}
+  - {name: LOCKSTEP__MEMORY__TOTAL_BYTES, valueFrom: {resourceFieldRef: {resource: requests.memory, divisor: "1"}}}
+  {{- end }}
   {{- if eq $component "backup" }}
   # Commands read the settings of a process, and those need a name.
   - {name: LOCKSTEP__GATEWAY__NAME, value: backup}

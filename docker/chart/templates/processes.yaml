@@ -7,6 +7,8 @@
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: {{- include "lockstep.metadata" $this | nindent 2 }}
+  annotations:
+    checksum/pods: {{ include "lockstep.podTemplate" $this | sha256sum | quote }} # For health-check.yaml.
 spec:
   replicas: {{ $values.replicas }}
   ordinals: {start: 1}
@@ -14,29 +16,7 @@ spec:
   podManagementPolicy: Parallel # A pod gets ready only together with others.
   minReadySeconds: 10
   selector: {{ $selector }}
-  template:
-    metadata:
-      labels: {{ toJson $labels }}
-      annotations:
-        # The sum leaves out the seeds, so that a new data node restarts no other pod.
-        checksum/settings: {{ list $.Values.url $.Values.settings | toJson | sha256sum | quote }}
-        kubectl.kubernetes.io/default-container: {{ $component }}
-        {{- $scrape := dict "prometheus.io/scrape" "true" "prometheus.io/port" "7201" }}
-        {{- mergeOverwrite $scrape $values.podAnnotations | toYaml | nindent 8 }}
-    spec:
-      terminationGracePeriodSeconds: 90
-      affinity:
-        podAntiAffinity:
-          {{- if eq $values.spread "required" }}
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - {topologyKey: kubernetes.io/hostname, labelSelector: {{ $selector }}}
-          {{- end }}
-          preferredDuringSchedulingIgnoredDuringExecution:
-            {{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
-            - {weight: 100, podAffinityTerm: {topologyKey: {{ . }}, labelSelector: {{ $selector }}}}
-            {{- end }}
-      {{- include (print "lockstep.containers." $component) $ | nindent 6 }}
-      {{- include "lockstep.pod" (list $ $values) | nindent 6 }}
+  template: {{- include "lockstep.podTemplate" $this | nindent 4 }}
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim
