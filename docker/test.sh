@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests the cluster in containers: builds the binary, the image and the tests, and runs tests/cluster/containers. It needs an engine, and
-# compose as a plugin or as docker-compose. Without a registry it needs debootstrap, too. It removes what it creates, except the
+# the Compose plugin. Without a registry it needs debootstrap, too. It removes what it creates, except the
 # base image and the engine's build cache.
 #
 # docker/test.sh [release|dist|dev] [NAME...]
@@ -26,9 +26,10 @@ missing=()
 for tool in docker cargo strip; do
   command -v "$tool" >/dev/null || missing+=("$tool")
 done
-docker compose version >/dev/null 2>&1 || command -v docker-compose >/dev/null || missing+=(docker-compose)
+docker compose version >/dev/null 2>&1 || missing+=(docker-compose-plugin)
 if ((${#missing[@]})); then
-  echo "docker/test.sh: missing: ${missing[*]}. On Debian: apt-get install docker.io docker-compose binutils; cargo: https://rustup.rs" >&2
+  echo "docker/test.sh: missing: ${missing[*]}. On Debian: apt-get install docker.io binutils." \
+    "Compose: https://docs.docker.com/compose/install/linux/; cargo: https://rustup.rs" >&2
   exit 1
 fi
 if ! docker version --format 'engine {{.Server.Version}}, client {{.Client.Version}}'; then

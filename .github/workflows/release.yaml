@@ -1,10 +1,15 @@
 # Publishes the release of a tag such as v0.7.0, once .ci/full has passed: packages, archives and images for x86-64 and arm64,
-# the chart, the install script, checksums and attestations. docs/run/packages.md has the optional variables and secrets.
+# the chart, the install script, checksums and attestations. A run by hand builds and tests the same files, and keeps them as an
+# artifact, but publishes nothing. Run it once before you push a tag.
+#
+# Optional: the secret APT_SIGNING_KEY adds an apt repository, the variable IMAGE chooses another name in GitHub's registry, and the
+# variable DEBEMAIL names the package's maintainer.
 name: Release
 
 on:
   push:
     tags: ["v[0-9]*"]
+  workflow_dispatch:
 
 permissions: {}
 
@@ -31,7 +36,9 @@ jobs:
         run: |
           version="$(tools/packaging/version.sh)"
           fail() { echo "::error::$*" && exit 1; }
-          [[ "$GITHUB_REF_NAME" == "v$version" ]] || fail "Cargo.toml has version $version. Change it, or name the tag v$version."
+          if [[ "$GITHUB_REF_TYPE" == tag && "$GITHUB_REF_NAME" != "v$version" ]]; then
+            fail "Cargo.toml has version $version. Change it, or name the tag v$version."
+          fi
           grep -qxF "appVersion: \"$version\"" docker/chart/Chart.yaml || fail "Set version $version in docker/chart/Chart.yaml."
           cut -d ' ' -f 1,2 CHANGELOG.md | grep -xF "## $version" || fail "Add a section for $version to CHANGELOG.md."
           echo "version=$version" >>"$GITHUB_OUTPUT"
@@ -93,15 +100,12 @@ jobs:
           if-no-files-found: error
           compression-level: 0
 
-  publish:
-    needs: [tag, full, build]
+  assemble:
+    needs: [tag, build]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:
-      attestations: write
-      contents: write
-      id-token: write
-      packages: write
+      contents: read
     env:
       VERSION: ${{ needs.tag.outputs.version }}
     steps:
@@ -129,7 +133,37 @@ jobs:
       - name: Add the chart, the install script and the checksums
         run: |
           helm package docker/chart --destination target/packages
-          tools/packaging/assemble.sh target/packages "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/releases/download/$GITHUB_REF_NAME"
+          tools/packaging/assemble.sh target/packages "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/releases/download/v$VERSION"
+
+      - uses: actions/upload-artifact@v6
+        with:
+          name: release
+          path: target/packages/*
+          if-no-files-found: error
+          compression-level: 0
+
+  # Only this job may write, and it runs only for a pushed tag.
+  publish:
+    if: github.event_name == 'push'
+    needs: [tag, full, assemble]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    permissions:
+      attestations: write
+      contents: write
+      id-token: write
+      packages: write
+    env:
+      VERSION: ${{ needs.tag.outputs.version }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+
+      - uses: actions/download-artifact@v7
+        with:
+          name: release
+          path: target/packages
 
       - name: Push both images under one name
         id: image

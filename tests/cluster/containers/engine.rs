@@ -15,11 +15,10 @@ pub fn try_docker(arguments: &[&str]) -> Output {
     output.unwrap_or_else(|error| panic!("docker cannot be run: {error}"))
 }
 
-/// Compose, as a plugin or as a program of its own, on the files of this folder.
+/// Runs the Compose plugin on the files of this folder.
 pub fn compose(folder: &Path, variables: &[(String, String)], arguments: &[&str]) -> String {
-    let has_plugin = try_docker(&["compose", "version"]).status.success();
-    let mut command = Command::new(if has_plugin { "docker" } else { "docker-compose" });
-    command.args(has_plugin.then_some("compose")).args(["-f", "compose.yaml", "-f", "test.yaml"]).args(arguments);
+    let mut command = Command::new("docker");
+    command.args(["compose", "-f", "compose.yaml", "-f", "test.yaml"]).args(arguments);
     said(command.current_dir(folder).envs(variables.iter().cloned()), arguments)
 }
 

@@ -21,10 +21,7 @@ fn complaint(script: &str, arguments: &[&str], tools: &[&str]) -> String {
 #[test]
 fn missing_tools_are_named_before_anything_is_built() {
     let said = complaint("test.sh", &["dev"], &["dirname"]);
-    assert!(
-        said.starts_with("docker/test.sh: missing: docker cargo strip docker-compose. On Debian: apt-get install"),
-        "{said}"
-    );
+    assert!(said.starts_with("docker/test.sh: missing: docker cargo strip docker-compose-plugin. On Debian"), "{said}");
 }
 
 #[test]
