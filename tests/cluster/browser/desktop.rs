@@ -1,4 +1,4 @@
-//! The recipe of `docs/use/desktop.md`. Only its address differs from the page.
+//! Runs the commands under "Open it at login" in `docs/use/devices.md`. Only the URL differs from the manual.
 
 use crate::support::browser::{Browser, LAPTOP};
 use crate::support::harness::{Cluster, SMALL};
@@ -7,12 +7,14 @@ use crate::support::site::Ended;
 use serde_json::json;
 use std::process::Command;
 
-const PAGE: &str = include_str!("../../../docs/use/desktop.md");
+const PAGE: &str = include_str!("../../../docs/use/devices.md");
 
-/// Runs the page's commands in an empty home, and returns the entry that they save.
+/// Runs the section's commands in an empty home folder, and returns the entry that they save.
 fn saved_entry(url: &str) -> String {
     let home = tempfile::tempdir().expect("a folder");
-    let commands = Vec::from_iter(PAGE.lines().filter_map(|line| line.strip_prefix("    ")));
+    let (_, rest) = PAGE.split_once("### Open it at login\n").expect("the section");
+    let section = rest.lines().take_while(|line| !line.starts_with('#'));
+    let commands = Vec::from_iter(section.filter_map(|line| line.strip_prefix("    ")));
     let script = commands.join("\n").replace("https://chat.example.com", url);
     Ended::of(Command::new("sh").args(["-ec", &script]).env("HOME", home.path())).is(0, &[]);
 
