@@ -1,4 +1,17 @@
-//! The bytes of files on the disk of a data node. `docs/internals/files.md` has the design.
+//! The contents of files on the disk of a data node.
+//!
+//! File contents do not pass through the log, because every post would wait behind them. The log holds only a file's
+//! *manifest*, which has a hash for each chunk. The chunks travel separately into the folder `files` of each data node.
+//!
+//! A node *completes* a file in the same way for an upload, a join, a repair and a move. It compares each chunk of its
+//! draft with the manifest, and fetches the wrong or missing ones. Then it flushes the draft, renames it, and flushes
+//! the folder. A transfer therefore resumes after any restart, without a record of its progress.
+//!
+//! A copy is named `ID.DIGEST`, with `-GENERATION` appended after a return from the bucket. The digest of the manifest
+//! is part of the name because two uploads with one idempotency key may differ, and neither may change the bytes that a
+//! node has promised to the other. Identical files are not deduplicated, not even forwarded ones, because manifests,
+//! the sweep, the bucket and backups all go by one id. Thumbnails and profile pictures are small, and stay in the
+//! store.
 //!
 //! Reading order: [`folder`] (drafts and copies), [`sweep`] (deleting), [`requests`] (what other processes ask).
 //!

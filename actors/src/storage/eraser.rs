@@ -1,6 +1,17 @@
 //! The thread that erases deleted data from a data directory: daily, and at once after an operator's request.
 //!
-//! A pass ends only when the files that held the old data are gone. `docs/internals/files.md` lists its steps.
+//! The storage engine only appends, so a deleted text stays in the log, the journals, the tables and the search index.
+//! A pass finishes only when the files that held the old data are gone. It takes these steps:
+//!
+//! 1. Sweep the folder `files`, and merge each segment of the search index that has a deleted message. If the merge
+//!    fails, delete the index.
+//! 2. Truncate the log before the entry that was last applied when the pass began. A join that still needs these
+//!    entries is awaited.
+//! 3. Compact the log once no older snapshot is open, and wait until the engine has deleted the former tables.
+//! 4. Write up to 64 MB of padding until the engine begins a new journal, because it has no function for that.
+//! 5. Flush all memtables until the engine has deleted the older journals, and compact the other keyspaces.
+//!
+//! The node then records the last request that it had applied before the first step. A crash only repeats the pass.
 
 use super::StorageHandle;
 use crate::engine::erasing::JOURNAL_BYTES;

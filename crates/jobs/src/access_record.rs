@@ -1,6 +1,14 @@
 //! Keeps the access record beside the nightly backups current, so that a restore on a fresh machine lets no leaver in.
 //!
 //! Every gateway looks, because only some may reach the place. Two that write at once do no harm.
+//!
+//! The record holds the families of keys that count as access, and the names, topics and members of channels. It is
+//! encoded with postcard and compressed with zstd. The job asks the primary for its digest every four minutes and after
+//! each backup, and uploads it only after a change. The digest omits times of use, so a day without sign-ins causes no
+//! upload.
+//!
+//! A restore takes the record of its backup's series. It prefers that of a later series only if that series began after
+//! the other had ended, and continues its audit log. The record of a trial restore therefore does not count.
 
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_actors::wall_clock::now;

@@ -1,6 +1,6 @@
 //! Work that a gateway does without a request. Each public module has one `lockstep_gateway::job::Job`.
 //!
-//! `docs/internals/outgoing.md` explains the jobs for push and mail.
+//! The jobs for pushes and emails share their design, which `notifications/mod.rs` explains.
 
 pub mod access_record;
 pub mod backup;

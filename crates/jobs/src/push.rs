@@ -1,4 +1,8 @@
 //! The push job: tells each device of the newest new item in each conversation.
+//!
+//! A push always shows a notification, because Safari and Firefox cancel a subscription after several silent pushes,
+//! and Chrome shows a notification of its own. The server therefore cannot withdraw a notification. The open web app,
+//! and each later push, close those that were read elsewhere.
 
 use super::notifications::{self, Delivered, Medium, ReceiverTask, Span, local_text};
 use super::quiet::is_quiet;

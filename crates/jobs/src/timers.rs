@@ -2,6 +2,9 @@
 //!
 //! Every gateway does this. It needs no lease, because a timer fires only once (`lockstep_chat::timers`).
 //! A round reads all due timers, ends the rights among them, and then serves the users' queues in turns.
+//!
+//! The queues exist because users choose the times of their timers, even in the past. Alerts have a job of their own,
+//! so that no escalation waits behind a reminder.
 
 use futures_util::{StreamExt, stream};
 use lockstep_chat::{FireTimer, ReadTimers, Refusal, TIMERS_MAX, Task, Timer, UserName};

@@ -1,8 +1,44 @@
-//! A panic boundary keeps a panic within one piece of work. `docs/internals/panic-boundaries.md` has the rules.
+//! A panic boundary contains a panic within one piece of work, such as a request or a job.
 //!
-//! The panic boundaries stand only after [`raise`], which a server calls. So they hide no bug from a test, the simulator or a fuzzer.
+//! Replication does not help against an input that crashes every machine in turn. Code that handles outside input
+//! therefore runs within a boundary, where a panic stops only that work. The panic is logged, counted in
+//! `lockstep_panics_total`, and reported to the admins as a problem. The state machines, apply and the storage engine
+//! have no boundary: a panic there halts the process, even during a read.
 //!
-//! Not here: the hook that ends the process after any other panic (`src/panics.rs`).
+//! | boundary | surrounds | after a panic |
+//! | --- | --- | --- |
+//! | `request` | a request, or a task of an upload | The caller gets status 500. Its WebSocket stays open. |
+//! | `stream` | a WebSocket, event stream or download | The connection closes. |
+//! | `stream` | the JSON of one event | Clients get `reset`, because a reconnect would meet the event again. |
+//! | `stream` | one signal | The gateway forgets presence and agents' statuses until it hears them again. |
+//! | `job` | a job, or the deliveries to one app | It restarts after 15 s. Another gateway may take its lease. |
+//! | `job` | one item of a job | The item is tried once more, and then set aside. |
+//! | `job` | a gateway's part in calls | It restarts with a new media process, and browsers reconnect. |
+//! | `read` | a query or a page of events | The thread's memo is cleared. A query fails, and events are read again. |
+//! | `validation` | an operation, before the log | The caller gets `write_failed`. The idempotency key stays free. |
+//! | `index` | a step of the search indexer | The index is rebuilt after a growing pause. |
+//! | `decoder` | a link preview, in a child process | The preview or its picture is omitted. |
+//!
+//! The boundaries take effect only after [`raise`], which a server calls, so they hide no bug from a test, the
+//! simulator or a fuzzer. [`plant`] marks the places at which `tests/cluster/faults/panic_boundaries.rs` can cause a
+//! panic.
+//!
+//! # Shared state
+//!
+//! A panic can interrupt a change under a mutex. [`lock_cache`] then clears the value, which suits anything that can be
+//! read or counted again. [`lock`] halts the process at the next use, and guards state that must not be forgotten, such
+//! as used tickets. Parse and decode input before you take such a lock.
+//!
+//! # Limits
+//!
+//! - No boundary catches a stack overflow or a failed allocation, so limit depth and size first. JSON from outside must
+//!   pass `lockstep_parse::json_guard` before it becomes a `Value`.
+//! - A spawned task is outside its parent's boundary. Give it one if it handles users' input.
+//! - The routing of events, the data nodes' side of file transfers and tantivy's `segment_updater` thread have none.
+//! - A panic in a search does not rebuild the index, because a user could repeat it at will.
+//! - An event that no data node can read blocks the events behind it.
+//!
+//! Not here: the hook that exits the process after any other panic (`src/panics.rs`).
 
 use std::cell::Cell;
 use std::fmt::Debug;

@@ -4,7 +4,7 @@
 //! A module that loads on demand is joined with its other imports, too. Two such scripts can hold the same module, and
 //! only the first one runs it.
 //!
-//! This is no JavaScript parser. It reads what `deno fmt` writes, within the rules of docs/internals/page.md, and
+//! This is no JavaScript parser. It reads what `deno fmt` writes, within the rules of docs/internals/web-app.md, and
 //! refuses other forms of `import` and `export`.
 
 use std::collections::btree_map::Entry;

@@ -1,4 +1,4 @@
-// Checks that the folders of the views import each other in one direction. docs/internals/page.md describes the layers.
+// Checks that the view folders import each other in one direction. docs/internals/web-app.md describes the layers.
 
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";

@@ -1,5 +1,5 @@
-//! The delays of a colleague while a guest sends each kind of request at its limit. `docs/internals/quotas.md` has the
-//! command.
+//! The delays of a colleague while a guest sends each kind of request at its limit. `docs/internals/benchmarks.md` has
+//! the command.
 
 use crate::features::rights::asked;
 use crate::support::accounts::{Person, closed};

@@ -1,4 +1,7 @@
 //! Pushover's emergency priority: the phone repeats a ring until it is cancelled, or acknowledged in the app.
+//!
+//! The job polls each ring's receipt, and an acknowledgement there covers all alerts that the ring has counted.
+//! Removing a device cancels its running ring, unless the lease moves at that moment.
 
 use super::words::Words;
 use crate::proposals::secret_text;

@@ -1,4 +1,6 @@
 //! The token of a ring. It acknowledges for one person, without a session: one alert, or all that its ring has counted.
+//!
+//! The token has no effect after a later acknowledgement, so a replay cannot undo an escalation.
 
 use super::situation::{Asker, read_rings};
 use data_encoding::HEXLOWER;

@@ -1,6 +1,10 @@
 //! Compares the end of a right with the team's time, so that the end waits for no job.
 //!
 //! Only reads and validations have that time. The result is not stored: a timer removes the right later.
+//!
+//! The rule covers the expiry of a guest, a grant and a password link. The team's time is the median of the primary's
+//! clock and of those that other machines have reported within a minute. A session, in contrast, expires by the
+//! settings and the clock of its gateway.
 
 use crate::accounts::attributes;
 use crate::request::reach;

@@ -1,6 +1,11 @@
 //! Only a taken ring counts. If no device takes one of a step's rings, the round's next step fires early.
 //!
 //! A ring counts all alerts that rang for its person then. So one record for each person covers a whole storm.
+//!
+//! A ring is *taken* if it was written to an open ntfy stream, or accepted by Pushover, another ntfy server, a push
+//! service or a webhook that counts. Polling, email and the web app do not count. The next step fires if nothing is
+//! taken within a minute, or if all devices refuse permanently. The timeline says "accepted" and never "delivered",
+//! because a service also accepts a ring for a phone that is switched off.
 
 use super::records::Duty;
 use super::steps::{self, Cause};

@@ -2,6 +2,26 @@
 //!
 //! A sender's end holds for all members that it has listed last. Members that have come in one request form a *cohort*, which
 //! the sender's twin can end, too. Two sites can share a key, because their senders and cohorts stay apart.
+//!
+//! A member is identified by its fingerprint. It is *news* if it is not firing in this alert, or if its start is later
+//! than every start seen for it. A severity above all earlier ones is news, too. For a source that rings only for high
+//! severities, a low member is never news.
+//!
+//! A request lists at most 200 members, those with the latest starts. If the list is truncated, a higher count is news,
+//! an unknown member is news only if it began after all known ones, and a hidden member's severity counts as high.
+//! Behind the sender's own cut (`max_alerts`), one member can replace another unnoticed.
+//!
+//! A complete request without a firing member also resolves the members that its sender listed last, and their cohorts.
+//! This lets an inhibited member resolve with its group. A member that another sender listed last stays if it started
+//! after that end. A source remembers ends in 65,536 slots, and a collision can cause a needless ring.
+//!
+//! # Limits of Prometheus and Alertmanager
+//!
+//! - A restarted Prometheus gives its alerts new starts. They ring as news once Alertmanager has restarted, too.
+//! - Alertmanager sends nothing if all members resolve under a silence, so the alert stays open until a person resolves
+//!   it.
+//! - For a minute after its restart, Alertmanager knows only part of a group. The alert can then resolve and open
+//!   again.
 
 use super::records::{GroupMember, Roster};
 use crate::types::alerts::{Alert, Severity, ShownMember};

@@ -1,7 +1,37 @@
-//! Alerts (S9). An alert is a message with a note, which is the only copy of its state. The records below lead to it.
+//! Alerts, and their escalation (S9).
 //!
-//! Rivals can all pass validation, such as two timers or two acknowledgements. The later one then changes nothing.
-//! Due times come from the `now` of an operation, because its timestamp can be far ahead of the clocks.
+//! An alert rings people, step by step, until somebody acknowledges or resolves it, or its escalation policy runs out.
+//! It is stored as a message with a note, which is the only copy of its state. This module decides who is rung and
+//! when. The crate `lockstep-alerts` computes the shifts and sends the rings.
+//!
+//! # Escalation
+//!
+//! One operation opens an alert: it posts the message, copies the team's policy, fires the first step and starts the
+//! next timer. A step fires only if its timer exists, and removes it, so every gateway may propose the step without a
+//! lease. An acknowledgement removes the timer and the rings in one operation. Rivals, such as a step and an
+//! acknowledgement, can both pass validation. The log orders them, and the later one changes nothing.
+//!
+//! Apply knows no clock or time zone, so the gateway supplies the time and the person on call. Validation refuses a
+//! proposal from an outdated schedule. Due times come from the `now` of an operation, because its timestamp can be far
+//! ahead of the clocks. A step is due at its planned time, but no sooner than half its interval from now, so that an
+//! outage does not use up the policy. If a step reaches no device, the round's next step fires at once. The end of a
+//! round always waits.
+//!
+//! # When an alert rings again
+//!
+//! Silence must mean that all is well, so Lockstep rings when in doubt. Five rules complete S9:
+//!
+//! 1. New information rings (`members.rs`). While the policy runs, it joins the next step. Otherwise it restarts the
+//!    policy, and also rings the person who had acknowledged. A mere repeat restarts only a policy that has run out
+//!    unanswered.
+//! 2. An acknowledgement covers only the revision that its person was shown (`silences.rs`). If newer information has
+//!    arrived, the policy restarts at once. A request without a revision covers everything.
+//! 3. A source resolves only the members of a group that it names (`members.rs`), and no firing is dropped (`held.rs`).
+//!    The alert resolves with its last member.
+//! 4. Every silence expires (`silences.rs`, `review.rs`). The team's current policy then starts from its first step.
+//! 5. A ring counts only if a device or its service has accepted it (`deliveries.rs`).
+//!
+//! # Records
 //!
 //! | key after `S` `alert` | value |
 //! | --- | --- |

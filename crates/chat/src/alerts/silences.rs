@@ -1,6 +1,14 @@
 //! Acknowledgements and snoozes, and the news and the times that end them.
 //!
 //! An answer covers what its person was shown. Later news stays open, and starts the policy again.
+//!
+//! Every silence expires:
+//!
+//! - An acknowledgement expires with news, after the team's timeout, or at the first review after its person has left.
+//! - A snooze lasts at most 24 hours. An unseen member shortens it to an hour, and a higher severity cancels it. A
+//!   returning member waits.
+//! - A source pauses for at most 35 days. Its alerts open without rings meanwhile.
+//! - An alert of low severity rings when it rises to a high one.
 
 use super::members::NewFirings;
 use super::records::Duty;

@@ -1,6 +1,8 @@
-//! Calls. A call is a message with a note, and a conversation has at most one that runs. `docs/internals/calls.md` has the design.
+//! The calls in the log. A call is a message with a note, and a conversation has at most one running call.
 //!
 //! An index names the message of each running call. The note decides: a call ends with its message, however that goes.
+//!
+//! Not here: the choice of a call's server (`lockstep_gateway::media`), and the sound and video (`lockstep_media`).
 
 pub mod ops;
 pub mod reads;

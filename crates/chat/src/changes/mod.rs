@@ -1,8 +1,38 @@
-//! Reads a user's conversations and inbox together, and leaves out all that the caller has already.
+//! Incremental sync: reads a user's conversations and inbox, and leaves out what the caller already has.
 //!
-//! The rule: the old answer, merged with a *difference*, equals the whole answer. A difference has the conversations with a
-//! later stamp or a moved read position, and all their items. It also has all items outside the user's conversations, because
-//! no stamp of that list covers them. In any doubt, the answer is whole. `docs/internals/changes.md` has the design.
+//! A returning client needs the state of hundreds of conversations, few of which have changed. It sends the `since` of
+//! its last response and gets a *difference*. The old response merged with the difference always equals the full
+//! response. In any doubt, the response is full.
+//!
+//! # Stamps
+//!
+//! Each data node counts its writes, and *stamps* the affected parts of the store with that count (`stamping.rs`).
+//! Stamps live only in memory, so a post writes no extra record. A stamp later than the `since` has this effect:
+//!
+//! | part | of | the next response has |
+//! | --- | --- | --- |
+//! | activity | a conversation | that conversation, with all its inbox items |
+//! | positions | a user | the conversations whose read position has a higher revision |
+//! | marks | a user | the full inbox, and the conversations with an unread mention |
+//! | access | a user | the full state |
+//! | person | a user | that username among the stale profiles |
+//! | groups | the team | the groups, unless the `since` has their hash |
+//!
+//! Other parts serve only the memo (`table/memo.rs`). Pairs of a user and a conversation have no stamp, because they
+//! would fill any table of a fixed size.
+//!
+//! # Differences
+//!
+//! A `since` holds the write count of its snapshot, the highest revision of the user's read positions, a hash of the
+//! groups, and a hash of the user and a random number of the process. A log position would not do, because two restores
+//! of one backup reuse the same positions. The price is one full response for each client after a failover.
+//!
+//! Inbox items outside the user's conversations come with every response, because a mention can arrive in any public
+//! channel. More than 1,000 changed conversations give a full response. An inbox that a limit has truncated is full,
+//! and so is the next one.
+//!
+//! The simulator merges differences after every entry of long histories, and compares the result with a full response
+//! (`crates/sim/src/browsers.rs`). Run these tests with `cargo test --workspace --lib merged_changes`.
 
 mod conversations;
 mod lists;

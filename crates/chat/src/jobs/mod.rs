@@ -1,6 +1,7 @@
-//! The lease and the progress of each kind of outgoing work. `docs/internals/outgoing.md` has the design.
+//! The lease and the progress of each kind of outgoing work.
 //!
-//! The store only decides which gateway holds a lease. Gateways decide when to replace one.
+//! The store only decides which gateway holds a lease. Gateways decide when to replace one
+//! (`crates/gateway/src/job/lease.rs`).
 
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};

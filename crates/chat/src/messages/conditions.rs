@@ -1,6 +1,10 @@
 //! The conditions of a post: promise S8, and the rule that an assistant's repeated write takes effect once.
 //!
 //! Validation sees only committed data, so `apply` checks each condition again.
+//!
+//! A post can name the last reply that its author has seen, and the inbox item that it answers. If a condition fails
+//! only in `apply`, the operation changes nothing. The gateway then repeats it under a derived idempotency key, so that
+//! validation can name the reason. The simulator checks both conditions (`crates/sim/src/oracle/answers.rs`).
 
 use crate::inbox::arrivals;
 use crate::table::failure::{Failure, require};

@@ -2,6 +2,10 @@
 //!
 //! While a message grows, it mentions nobody and is in no inbox. Its author finishes it, anybody who may write in the
 //! conversation stops it, or a timer ends it after a silence. Only then does it arrive, once, for people and for apps.
+//!
+//! Each piece replaces the stored text, so the store keeps no pieces. A read position can pass a message that is still
+//! growing, so finishing it gives the reader a mark that no position covers. That holds for direct conversations, for
+//! mentions and for 100 people in a thread, but not for `@channel` or the level "all messages".
 
 use crate::channels::conversations;
 use crate::inbox::arrivals;

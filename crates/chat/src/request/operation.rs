@@ -1,4 +1,7 @@
 //! The trait of all writes, and their common results.
+//!
+//! An operation must refuse before its first write. If it refuses later, every replica drops its writes, messages and
+//! events. Debug builds and the simulator assert that there were none.
 
 use crate::request::context::Context;
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};

@@ -4,6 +4,24 @@
 //! the members of the guest's conversations, and every other account knows all people. An assistant sees what its person
 //! sees, within the conversations that the person has chosen. A thing that a caller may not see gets
 //! the same refusal as something that does not exist. Nobody sees a deleted channel.
+//!
+//! Each operation declares in `GUESTS` whether a limited account may use it. That check runs first, so that no other
+//! refusal reveals what exists. `tests/cluster/features/reach.rs` tries every endpoint, Slack method, stream and tool.
+//!
+//! Three places cache the result, and each has a rule that keeps it correct:
+//!
+//! - The hints that skip the validation of a post are removed by the operation that changes a reach, or makes a channel
+//!   read-only.
+//! - An event stream reads `ReadVisibility` again after each event about its account. A guest's stream also follows the
+//!   members who join and leave.
+//! - The search of a limited reader names all of that reader's conversations, so no cursor reveals a match elsewhere.
+//!
+//! # Known leaks
+//!
+//! - The cursor of a search without the index can hold the time of a hidden message.
+//! - Log positions let a guest count the team's writes.
+//! - Without a primary, a gateway cannot tell a guest from a member, and shows both the state of the cluster.
+//! - On-call problems name a team and its people to all admins, even if its channel is private.
 
 use crate::request::restrictions;
 use crate::table::blocks::{self, BlockRef};

@@ -2,6 +2,10 @@
 //!
 //! Each fact depends on one part of the store (`stamps.rs`). A remembered fact holds in a snapshot if that part has no stamp
 //! since the older of the two. So a read with the memo gives the same answer as without.
+//!
+//! Each reading thread has a memo of its own, which is empty after a restart. A debug build reads each remembered fact
+//! again, and compares the two. The facts of a direct conversation serve only its few members, so a list reads ahead: a
+//! few scans fetch the records of all direct conversations with the same key prefix.
 
 pub use crate::table::stamps::Stamps;
 

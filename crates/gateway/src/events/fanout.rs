@@ -1,5 +1,11 @@
 //! Finds the streams that may want an event, so that the work for an event grows only with its receivers.
 //!
+//! Each stream subscribes to *topics*: its conversations and its user. The data node adds the mentioned users and the
+//! followers of the thread to an event, so an inbox item also arrives from a channel that its user has not joined.
+//!
+//! An event wakes at most 256 streams of a topic at once, and the rest in turns with other work. A post to everybody
+//! thus takes about twice as long, but does not delay small conversations.
+//!
 //! Not here: whether a stream gets the event (`scope.rs`).
 
 use crate::audiences::Audiences;

@@ -1,4 +1,13 @@
 //! Lets one gateway at a time do a job, and stores the job's progress.
+//!
+//! A gateway takes the lease through the log. The operation names the lease that it replaces, so only one of two rivals
+//! wins. The holder then sends a heartbeat signal each second, and another gateway takes over if it can reach the
+//! primary but hears none. Each write of progress carries the lease's number. The cluster refuses a stale one, and that
+//! gateway stops. A holder that cannot reach the outside offers its lease to the others by pausing its heartbeats.
+//!
+//! The lease has no expiry time, because timestamps stay ahead after a wrong clock. Heartbeats stay out of the log,
+//! because they would push idle clients beyond the 10,000 entries from which a stream can resume. Two holders can
+//! overlap for some seconds, which only repeats deliveries.
 
 use super::until_stored;
 use crate::error::ServiceError;

@@ -4,6 +4,11 @@
 //! gets a number, which lasts until the user's turn, or for `PLACE_KEPT` after the last request. The lowest number with
 //! a held request goes next, so an absent user blocks nobody. A full line sends its highest number away, which stays valid.
 //!
+//! The web app begins with `GET /v1/session`, which is cheap, but expensive reads follow it. The pace therefore depends
+//! on the *backlog*: the pages and lists that are in flight, without searches. At least one user passes in each tick,
+//! so clients that read in a loop cannot keep everybody out. WebSockets never wait here, but their reads count as
+//! backlog, so reconnections come before new arrivals.
+//!
 //! Not here: which requests join, and the timers (`server/admission.rs`).
 
 use super::buckets::Buckets;

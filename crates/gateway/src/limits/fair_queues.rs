@@ -1,7 +1,7 @@
 //! Lets users take turns at the queues between a gateway and the data nodes.
 //!
 //! Each queue serves in the order of arrival. A user has only a few places in it, and further work waits here.
-//! The jobs serve all users, so their work never waits behind one user's. `docs/internals/quotas.md` lists all queues.
+//! The jobs serve all users, so their work never waits behind one user's. The parent module has the rules.
 
 use super::semaphore::KeyedSemaphore;
 use super::table::{CHUNKS_OF_USER, FETCHES_OF_USER, REQUESTS_OF_USER, TURN_WAIT_MAX};

@@ -7,6 +7,16 @@
 //! Whenever a machine lacks the new keys, all begin again with newer ones. That one rule covers the start, a second
 //! removal, and a join.
 //!
+//! A step only changes files. Processes reload them within 2 s, so a machine waits that long before it reports the
+//! step. A machine that is still joining is awaited until it has been silent for two minutes.
+//!
+//! # Limits
+//!
+//! - Until the last step, the removed machine has an operator's access. It cannot learn the new keys by reading or
+//!   listening, but it could write to this record, just as it could create an admin.
+//! - Keys that are stored with the data stay the same, such as those for pushes, the bucket and the client port.
+//! - A removed machine that starts afterwards cannot learn of its removal. It behaves like a machine without a quorum.
+//!
 //! Not here: the files and the encryption (`lockstep_setup::rotation`).
 
 use crate::service::metadata::ClusterMetadata;

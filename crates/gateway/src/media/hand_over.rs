@@ -3,6 +3,10 @@
 //! The gateway admits nobody, finds a substitute, and writes the move of each call. It goes on forwarding, and on
 //! checking rights, while the pages connect to the substitute. It dismisses the rest when nobody is connected, after
 //! 5 s, or at once if no call has moved.
+//!
+//! Each browser sends on both connections, and plays the old one until the others have moved. The hand-over takes at
+//! most 8 s. The media process ignores SIGTERM and SIGINT, because systemd and a terminal signal it together with its
+//! gateway.
 
 use super::attendance::{Attendance, Roll};
 use super::seats::Seats;

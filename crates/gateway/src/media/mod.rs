@@ -1,4 +1,23 @@
-//! A gateway's part in calls. `docs/internals/calls.md` has the design.
+//! A gateway's part in calls: it finds the server of a call, runs the media process, and checks rights.
+//!
+//! Each running call has one gateway as its *server*. The log names that server, with a number that grows each time the
+//! call moves. A call survives the loss of its server as follows:
+//!
+//! 1. A browser that gets no packet for 1.75 s sends a new offer to any gateway.
+//! 2. That gateway asks by a signal whether the call's server still works.
+//! 3. Without a reply, it moves the call with a write that names the old number, so only one of several rivals wins.
+//!
+//! One person's bad network therefore moves no call. A browser that cannot connect reports this, and the call then
+//! moves only if nobody reaches its server. The server sends nothing to a person whom it has not heard for 1.5 s, so
+//! the browser also notices a fault in one direction.
+//!
+//! The server reads the log every 400 ms, and drops each person who may no longer write, or whose call has moved or
+//! ended. If it cannot read the log for 10 s, it drops everybody, because it would miss a removal. It ends an empty
+//! call at once, unless it has lost somebody in the last 30 s. Any gateway ends a call whose server has been silent for
+//! about 45 s.
+//!
+//! For networks that block UDP, the client port also accepts ICE over TCP. With a TURN server, the answer includes a
+//! credential that lasts for a day. The gateway derives it from a shared secret, and never contacts that server.
 //!
 //! | module | job |
 //! | --- | --- |

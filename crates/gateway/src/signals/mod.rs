@@ -1,6 +1,10 @@
 //! Signals: presence, "is typing", the heartbeats of leases, questions about calls, and the traffic of apps.
 //! They pass between gateways in memory, and may be lost.
 //!
+//! Each gateway posts its signals to the primary, and polls the primary for those of the others. A gateway repeats
+//! every 30 s which users are active at it, so a new gateway needs no copy of any state. Until it has heard of a user,
+//! that user counts as away and gets pushes at once.
+//!
 //! Not here: the rights of a receiver (`events/subscription.rs`), and the relay (`lockstep_peer::signals`).
 
 mod apps;

@@ -4,6 +4,10 @@
 //! former names until they expire. Once its own name has a certificate, it sends browsers from the former names there.
 //! The name of its machine has a certificate of its own, so a missing record for it does not harm the team's name.
 //!
+//! One metadata record holds the ACME account, the open challenge and the certificate. A write names the record that it
+//! replaces, so only one of two rivals begins an order, without a lease. The challenge is stored before the certificate
+//! authority is told, so every gateway can respond to it.
+//!
 //! Not here: the talk with the authority (`lockstep_outgoing::acme`).
 
 mod advice;

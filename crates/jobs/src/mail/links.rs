@@ -1,4 +1,7 @@
 //! Sends the mails with a link that wait in the store.
+//!
+//! These are invitations, confirmations and password resets. The store never holds a link's secret. A gateway derives
+//! it from the cluster's secret and a stored random value, so a repeated email has the same link.
 
 use super::CONNECTIONS_MAX;
 use crate::retries::{RETRIED_FOR, Retry};

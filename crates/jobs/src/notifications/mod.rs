@@ -1,4 +1,25 @@
-//! Follows the events, and gives each receiver whom they may concern a task. Pushes and mails share this.
+//! Turns new messages into notifications. The jobs for pushes and for emails share this module.
+//!
+//! The holder of a job's lease follows the events, and takes four steps:
+//!
+//! 1. It turns an event into groups of recipients, such as the mentioned users or a thread's followers (`groups.rs`).
+//! 2. It lists the *receivers* in each group, a page of each in turn. A receiver is a device, or a user's mailbox.
+//! 3. For each receiver, it keeps the spans of time in which something may have arrived (`receiver.rs`).
+//! 4. It reads the receiver's new inbox items in these spans, and sends them (`push.rs`, `mail/missed.rs`).
+//!
+//! The first three steps only guess. The last one asks the inbox directly before it sends, so a message that was read,
+//! deleted or hidden from the user is never sent, even after hours of retries. Memory grows with the receivers, and not
+//! with the messages. Each receiver has its own task, and large groups have their own quota of reads, so neither a slow
+//! device nor `@channel` delays a direct message. Retries back off from 1 s to 5 minutes, and stop after 24 hours.
+//!
+//! # Progress
+//!
+//! Within 2 s, the holder stores its position in the events and the receivers that still wait, so one dead device does
+//! not hold the position back. If the next holder finds the events gone, or is more than 10,000 entries behind, it
+//! reads the inboxes of all receivers instead, for at most the last 24 hours.
+//!
+//! Delivery is at least once. A push carries the id of its message and one tag for each conversation, and an email's
+//! `Message-ID` follows from its receiver and its items, so that clients can drop duplicates.
 
 mod groups;
 mod receiver;

@@ -2,6 +2,9 @@
 //!
 //! It follows the events, and stores its position behind finished work only. Both writes are idempotent, so the next
 //! holder of the lease may repeat some.
+//!
+//! Keywords are not matched in apply, because replicas with different Unicode tables could disagree. A second reader of
+//! the events takes the posts beyond their author's quota, and the stored position waits for it.
 
 mod backlog;
 mod keywords;

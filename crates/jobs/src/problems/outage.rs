@@ -1,4 +1,7 @@
 //! Mails notifications to the admins at once, also while nothing can be posted. The gateway has kept their addresses for that.
+//!
+//! Without a quorum, each gateway decides from its own memory, so an admin may get one email from each running machine.
+//! `lockstep serve` also keeps the addresses and the mail settings in `contacts.json`, for a start without a quorum.
 
 use super::deliveries::{Deliveries, Delivery};
 use lockstep_actors::wall_clock::now;

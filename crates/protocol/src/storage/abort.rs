@@ -9,6 +9,8 @@
 //! - Marks are local. So joiners and backups never get a marked entry: they get a snapshot with its result.
 //!
 //! `replay` finds the operation, and `store.rs` leaves it out.
+//!
+//! The replay detects only panics. It cannot find a stack overflow, a failed allocation or an endless loop.
 
 mod replay;
 

@@ -1,4 +1,4 @@
-//! Tests of the lists that several users fill. `docs/internals/quotas.md` lists all that users share.
+//! Tests of the lists that several users fill. `lockstep_gateway::limits` has the rules for them.
 
 use crate::channels::memberships::{ADDED_MAX, RESERVE};
 use crate::messages::streams::OF_AUTHOR_MAX;

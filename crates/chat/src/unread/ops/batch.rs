@@ -3,6 +3,12 @@
 //! Validation checks only the readers' proofs and grants, because the log has no proofs. Its refusal names each move that
 //! fails, and the gateway sends the others again. Apply checks each conversation, and leaves out a move that fails.
 //! Of several moves of one position, the last wins, so a revision has one value.
+//!
+//! The revision is the timestamp of the operation. An unchanged position keeps its revision, and causes no event. A
+//! move needs no scan, unless it passes a mention of a group (`inbox/group_mentions.rs`).
+//!
+//! If `lockstep abort-write` marks one such batch, the same release refuses all further ones, because the harmful move
+//! would return in another batch.
 
 use super::move_position;
 use crate::access::Authorizer;

@@ -1,6 +1,14 @@
 //! The team's bucket for files: moves one file there or back, and deletes the objects that no file needs.
 //!
 //! Each step is safe if two gateways take it at once. Not here: the order of the steps (`lockstep_jobs::bucket`).
+//!
+//! Each chunk is one object, `files-SERIES/ID.DIGEST-GENERATION_NUMBER`, so a range needs one request and has a hash.
+//! Every 6 hours, and for `lockstep erase`, the job lists the bucket to find surplus and missing objects, so an
+//! interrupted move leaves nothing behind. A restore puts all files on its own disk and starts a new series, so it
+//! never needs or deletes an object of the former cluster.
+//!
+//! Before a switch to another bucket, all files are checked there. The moves then pause, for at most 10 minutes, while
+//! the files that have moved since are checked. The simulator does not cover the bucket.
 
 mod check;
 mod cipher;

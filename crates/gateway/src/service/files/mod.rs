@@ -1,4 +1,19 @@
-//! The bytes of files, as a gateway or an import reads and writes them. `docs/internals/files.md` has the steps.
+//! Uploads and downloads the contents of files, for a gateway or an import.
+//!
+//! The contents bypass the log, and go straight to the data nodes. An upload takes these steps:
+//!
+//! 1. Write `BeginFile`, which assigns the id. A form or a gzip body does not state its size, so `GrowFile` sets the
+//!    true size after the chunks are sent.
+//! 2. Ask the primary for the *targets*: the replicas, and a joiner that is not on probation.
+//! 3. Send each chunk to all targets, two chunks at a time. A target that fails is left out.
+//! 4. Write `SealFile` without holders. This only checks rights and free space, so a refused upload leaves no flushed
+//!    copy.
+//! 5. Ask the current targets to complete the file, and write `SealFile`. Repeat this step if a holder was missing.
+//! 6. For a text file, write `AddFileText` with the first 128 KiB, for the search. This text stays in the store when
+//!    the file moves to the bucket.
+//!
+//! A download asks the primary for the hashes of the chunks, with the caller's rights. It reads each chunk from a
+//! replica, preferably the one on the same machine. Both the node and the gateway check the hash.
 
 pub mod bucket;
 mod upload;

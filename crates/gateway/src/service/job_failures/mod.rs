@@ -2,6 +2,18 @@
 //!
 //! A gateway notes both in its `Ledger`. Each round of the job `problems` merges that with the record in the cluster metadata.
 //! So work that succeeds causes no read and no write.
+//!
+//! An *item* is one unit of a job, such as a timer, an event for an app or a delivery. `Ledger::attempt` sets it aside
+//! after two panics, the job continues, and the admins get a problem. `lockstep retry` tries all items again. The
+//! ledger is stored every 10 s, so a crash can lose its newest entries. These cases differ:
+//!
+//! - The expiry of access or of a grant, and the steps and rings of alerts, are never set aside.
+//! - A ring or a push whose text panics goes out with a fixed text.
+//! - A link preview that exceeds a limit of the decoder is neither retried nor reported, because any user can post one.
+//! - Beyond a user's quota of items, a bad timer blocks that user's queue, and other items are only logged.
+//!
+//! A job or an outside service that fails twice in a row is a problem until it succeeds, or is not tried for an hour. A
+//! push service must fail for two users, because each user chooses its URL.
 
 mod item;
 mod ledger;

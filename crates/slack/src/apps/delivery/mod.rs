@@ -1,7 +1,27 @@
-//! The job that delivers events. The holder of its lease runs one `worker` for each app, and stores their progress.
+//! The job that delivers events to apps. The holder of its lease runs one `worker` for each app, and stores their
+//! progress.
 //!
-//! Reading order: `retries`, `queue` and `scheduler` (when an event comes), `backlog`, `cursors`, `window` and `listener` (where it
-//! comes from), `late` (where it waits), `breaker`, `dispatcher` and `http` (to an address), `socket` (to a socket).
+//! An app's progress is a position in the events, and up to 4,096 ids of later events that are finished. The holder
+//! writes changes once a second. An event that keeps failing becomes *late*: it gets a record of its own, and the
+//! position moves on. The next holder tries all late events at once. `event_id` is a hash of the position, the time and
+//! the type, so every holder computes the same id, and a restored history gets other ids.
+//!
+//! The rules for retries have these reasons:
+//!
+//! - Every failed attempt counts, because the gateway cannot know its cause. With a day of attempts, a wrong count
+//!   costs only the order.
+//! - Jitter shortens each late pause by up to a quarter, so that an event does not follow a hanging one in every
+//!   attempt.
+//! - The app's URL is checked after a failed first attempt, but not after each retry. A round-robin balancer could send
+//!   every check to a healthy copy of the app, and every retry to a faulty one.
+//! - No check follows status 429 or 503, because checks would use up the app's rate limit.
+//! - An attempt on a socket fails only if a pong follows it, so that a frozen app uses up no attempts.
+//! - An event that has waited is read again, so that a retry brings no deleted text. The app's record is read again
+//!   before each send, so that a revocation stops the very next event.
+//!
+//! Reading order: `retries`, `queue` and `scheduler` (when an event comes), `backlog`, `cursors`, `window` and
+//! `listener` (where it comes from), `late` (where it waits), `breaker`, `dispatcher` and `http` (to a URL), `socket`
+//! (to a socket).
 
 mod backlog;
 mod breaker;

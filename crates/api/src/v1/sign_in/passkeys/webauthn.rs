@@ -1,6 +1,10 @@
 //! Checks the answers of a browser, by sections 7.1 and 7.2 of Web Authentication, level 3.
 //!
 //! The team accepts any make of authenticator, so attestations and extensions are ignored. The log checks the counter.
+//!
+//! Unlike in the standard, a credential's id is unique only within its account. A sign-in finds the account first, so
+//! another person's copy does no harm. The user handle is encrypted with a key from the store, so it survives a
+//! restore. Passkeys from cluster version 12 keep their handle, which is an unsalted hash of the username.
 
 use cbor4ii::core::Value;
 use cbor4ii::core::dec::Decode;

@@ -2,6 +2,9 @@
 //!
 //! An object has the byte `FORMAT`, a random salt, the chunk under ChaCha20-Poly1305, and the tag. The salt gives each
 //! object its own key. The tag covers the name of the chunk, but no address, so a copy of the bucket is readable.
+//!
+//! The salt has 32 bytes. Keyed BLAKE3 derives the object's key from the team's key and the first 33 bytes of the
+//! object. An object whose hash equals that of its chunk is not encrypted.
 
 use crate::error::ServiceError;
 use crate::service::ClientService;
