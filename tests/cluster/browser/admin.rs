@@ -33,7 +33,7 @@ fn manage_people(ada: &mut Browser) {
     act_on(ada, maria, "Make admin");
     let role = css(&format!("{maria} .tag.good"));
     ada.wait_for(role.clone());
-    act_on(ada, maria, "End admin role");
+    act_on(ada, maria, "Revoke admin role");
     ada.wait_for_no(role);
     act_on(ada, maria, "Remove");
     ada.wait_for(css("[data-testid=confirm]").showing("Remove maria?"));

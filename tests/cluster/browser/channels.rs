@@ -47,8 +47,8 @@ fn a_channel_is_described_and_archived_while_others_watch() {
     bob.type_keys(&ESCAPE.to_string());
 
     bob.click(".team .switch");
-    bob.click(button("Starred"));
-    bob.until("the stars", r#"return document.querySelector("main h1")?.innerText === "Starred""#);
+    bob.click(button("Pinned"));
+    bob.until("the stars", r#"return document.querySelector("main h1")?.innerText === "Pinned""#);
     assert_eq!(bob.run(r#"return localStorage.getItem("lockstep:draft:bob:general")"#), r#""from a tab""#);
     bob.run(r#"localStorage.removeItem("lockstep:draft:bob:general")"#);
     bob.open(&url("/c/general"));

@@ -106,7 +106,7 @@ fn an_admin_sees_machines_and_the_remedy_for_a_dead_one() {
     picture_in_each_look(&mut ada, "machines-slow");
     ada.reload();
     site.kill(&["node-2", "gateway-2"]);
-    wait_for_words(&mut ada, "does not answer. Your team can work as usual.");
+    wait_for_words(&mut ada, "is not responding. Your team can work as usual.");
     wait_for_words(&mut ada, &format!("lockstep remove --machine {}", site.host(2)));
     ada.wait_for(".dot.warn");
     picture_in_each_look(&mut ada, "machines");

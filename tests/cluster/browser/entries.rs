@@ -15,7 +15,7 @@ const WORDS: &[(&str, &str, &str)] = &[
     ("backup", "/admin/data", "Backup"),
     ("password", "/settings", "Password"),
     ("change password", "/settings", "Password"),
-    ("2fa", "/settings", "Second factor"),
+    ("2fa", "/settings", "Two-factor authentication"),
     ("language", "/settings", "Appearance"),
     ("photo", "/settings", "Profile"),
     ("do not disturb", "/settings/notifications", "Quiet hours"),
@@ -96,7 +96,7 @@ fn menus_and_admin_have_few_entries() {
             (&own.map(Value::from)[..], &json!("Sign out"))
         );
         let filter = "Show only unread conversations";
-        let team = [filter, "Starred", "People", "Browse channels", "Custom emoji", "Invite people", "Admin"];
+        let team = [filter, "Pinned", "People", "Browse channels", "Custom emoji", "Invite people", "Admin"];
         assert_eq!(items_of(ada, ".sidebar .switch"), json!(team));
 
         the_menu_of_a_channel_fits_a_phone(ada);

@@ -40,7 +40,7 @@ fn commands_act_and_post_nothing(team: &mut Team) {
     command(team, "+:thumbsup:");
     team.until("the reaction", r#"return one("reaction", message("we go live"))?.dataset.name === "+1""#);
     command(team, "/pin");
-    team.ada.wait_for(css(".stars").showing("Starred by you"));
+    team.ada.wait_for(css(".stars").showing("Pinned by you"));
     team.until("the count", r#"return one("star-count").innerText === "1""#);
     command(team, "/status at lunch");
     team.ada.wait_for(css(".toast").showing("Your status: at lunch"));
@@ -81,7 +81,7 @@ fn keys_find_actions_and_messages(team: &mut Team) {
     team.ada.type_keys("pin");
     team.pictures("habits-actions");
     team.ada.type_keys(&ENTER.to_string());
-    team.ada.wait_for(css("main h1").showing("Starred in #general"));
+    team.ada.wait_for(css("main h1").showing("Pinned in #general"));
 
     team.go("/c/general");
     team.ada.key_with(CONTROL, "f", 70);

@@ -74,7 +74,7 @@ fn add_phone(ada: &mut Audit, cluster: &Cluster) -> Phone {
     assert_eq!(cluster.insist(&Request::new("POST", path_of(phone::button(&ring)))).status, 200);
     phone.clears(&ring);
     ada.browser.wait_for_no(DOCK);
-    ada.browser.wait_for(css("main").showing("You can be rung on 1 device"));
+    ada.browser.wait_for(css("main").showing("You can be paged on 1 device"));
     phone
 }
 
@@ -92,7 +92,7 @@ fn an_admin_sets_a_team_up_and_is_rung_and_a_member_sees_nothing_before() {
     ada.check(&[], "[data-testid=admin] .empty");
     ada.check(&["press('New on-call team')"], "[data-testid=new-on-call-team]");
     ada.browser.fill(field("new-on-call-team", "name"), "Ops");
-    ada.browser.wait_for(css("[data-testid=on-call-notice]").showing("You cannot be rung yet"));
+    ada.browser.wait_for(css("[data-testid=on-call-notice]").showing("You cannot be paged yet"));
     bob.wait_for(RINGS_TAB);
     bob.click(ALERTS_ROW);
 
@@ -377,6 +377,6 @@ fn open_alerts_hold_still_under_the_pointer_and_no_action_on_them_waits() {
 
     team.cluster.gateways[0].kill();
     bob.click(ready("main", "Acknowledge"));
-    bob.wait_for(css("[data-testid=toasts]").showing("The server does not answer"));
+    bob.wait_for(css("[data-testid=toasts]").showing("The server is not responding"));
     assert_eq!(bob.run(r#"return Object.keys(localStorage).some((name) => name.includes(":action:"))"#), false);
 }

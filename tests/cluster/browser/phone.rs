@@ -196,7 +196,7 @@ fn the_inbox_calls_a_device_silent_until_pushes_work() {
     page.wait_for(css("main").showing("could not reach its own push service"));
     picture_in_each_look(&mut page, "push-failed");
     page.click(".sidebar a[href='/inbox']");
-    page.wait_for(css("[data-testid=silent]").showing("while the page is closed"));
+    page.wait_for(css("[data-testid=silent]").showing("while Lockstep is closed"));
 
     page.run("isDown = false");
     page.click("[data-testid=silent] a");

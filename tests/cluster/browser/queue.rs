@@ -43,7 +43,7 @@ fn stars_saves_and_done_wait_offline_and_cover_nothing_that_came_later() {
 
     team.go("/c/general");
     press_on(&mut team, &id, "p", ".stars");
-    team.ada.wait_for(css(".announcer").showing("Starred"));
+    team.ada.wait_for(css(".announcer").showing("Pinned"));
     press_on(&mut team, &id, "s", "[data-testid=saved]");
     team.ada.wait_for(css(".announcer").showing("Saved"));
 

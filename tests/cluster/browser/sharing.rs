@@ -159,7 +159,7 @@ fn a_message_is_saved_in_private_and_shows_its_reminder() {
     team.ada.click_with_mouse(css(&format!("{} .to-more", row(&id))));
     team.ada.wait_for("[data-testid=actions]");
     team.pictures("message-menu");
-    team.ada.click(button("Star for the channel"));
+    team.ada.click(button("Pin to channel"));
     team.ada.click(css(&row(&id)).tool("Save for later"));
     team.until("a star, and no mark", r#"return !one("saved") && message("sign this").dataset.starred === "true""#);
 }

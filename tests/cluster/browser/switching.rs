@@ -160,7 +160,7 @@ fn a_kept_list_reads_nothing_and_catches_up_at_the_return() {
 
     switch(&mut team, "two");
     team.ada.wait_for(css(&format!("[data-testid=unread-line] + {}", row(&news))));
-    team.ada.wait_for(css(&row(&last)).showing("1 reply").showing("Starred"));
+    team.ada.wait_for(css(&row(&last)).showing("1 reply").showing("Pinned"));
     eventually("the read position", || (team.membership("two")["read"] == *news).then_some(()));
 }
 

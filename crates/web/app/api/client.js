@@ -66,7 +66,7 @@ export class ApiError extends Error {
 const withoutDetail = (status) =>
   status
     ? t("The server answered with status {status}. Try again.", { status })
-    : t("The server does not answer. Check your connection, and try again.");
+    : t("The server is not responding. Check your connection, and try again.");
 
 /** @type {typeof import("./refusals.js") | undefined} */
 let refusals;

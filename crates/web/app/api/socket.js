@@ -136,7 +136,7 @@ export class Socket {
         this.#asked.delete(n);
         this.#answers.delete(answered);
         if (answer) resolve(answer);
-        else reject(new Error(t("The server does not answer.")));
+        else reject(new Error(t("The server is not responding.")));
       });
     });
     this.#answers.add(answered);

@@ -26,7 +26,7 @@ const CATEGORIES = {
   "Animals & Nature": [t("Nature|emoji category"), "leaf"],
   "Food & Drink": [t("Food|emoji category"), "cup"],
   "Travel & Places": [t("Places|emoji category"), "globe"],
-  Activities: [t("Activities|emoji category"), "star"],
+  Activities: [t("Activities|emoji category"), "bolt"],
   Objects: [t("Objects|emoji category"), "bulb"],
   Symbols: [t("Symbols|emoji category"), "hash"],
   Flags: [t("Flags|emoji category"), "flag"],

@@ -46,7 +46,7 @@ async function add() {
   }
   const { pushManager } = await step(
     navigator.serviceWorker.ready,
-    (reason) => t("The browser did not install the page ({reason}).", { reason }),
+    (reason) => t("The browser did not install the app ({reason}).", { reason }),
   );
   const { key } = await get("/v1/push/key");
   // The subscription of another user must not go on under two names.

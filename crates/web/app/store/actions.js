@@ -46,7 +46,7 @@ const setStar = defineChange("star", {
     return { ...message, starred_by: isOn ? [...others, me()].sort() : others };
   },
   failure: ({ isOn }, reason) =>
-    isOn ? t("Your star was not added. {reason}", { reason }) : t("Your star was not removed. {reason}", { reason }),
+    isOn ? t("The message was not pinned. {reason}", { reason }) : t("Your pin was not removed. {reason}", { reason }),
 });
 
 /** @param {{ id: string }} message @param {boolean} isOn */

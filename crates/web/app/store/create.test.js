@@ -8,7 +8,7 @@ import { create } from "./create.js";
 test("a creation that the user repeats after lost answers and a reload takes effect once", async () => {
   const gateway = new Gateway("general");
   const remind = (run) => run("/v1/reminders", { text: "stand-up" });
-  const failure = assert.rejects(remind(create), /does not answer/);
+  const failure = assert.rejects(remind(create), /not responding/);
   await settle();
   while (gateway.requests.length) {
     gateway.requests[0].run();

@@ -29,6 +29,8 @@ const PAUSE_MS = 400;
 export const summary = signal(/** @type {InboxSummary | null} */ (null));
 /** Whether the cluster has answered, also that it has no inbox. */
 export const isInboxKnown = signal(false);
+/** While it loads, an account is assumed to have one, so that the navigation does not change afterwards. */
+export const hasInbox = () => summary.value || (isShared() && !isInboxKnown.value);
 /** The items that the user has dismissed here, until a read of the cluster confirms it. @type {Guesses<boolean>} */
 const hidden = new Guesses();
 

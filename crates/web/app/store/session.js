@@ -140,7 +140,7 @@ export function parkWithoutSession(kind, onReturn = () => {}) {
  * @param {() => unknown} endPushes needs the session. It does not run offline, where alerts must go on ringing.
  */
 export async function signOut(endPushes) {
-  const failure = new Error(t("You are still signed in: the cluster does not answer. Try again."));
+  const failure = new Error(t("You are still signed in, because the server is not responding. Try again."));
   const probe = await askOverHttp("GET", "/v1/session").catch(() => null);
   if (!probe || probe.status >= 500) throw failure;
   await endPushes();

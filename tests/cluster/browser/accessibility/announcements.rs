@@ -55,5 +55,5 @@ fn the_name_of_a_message_has_its_marks() {
     team.join("general");
 
     team.ada.wait_for(format!("{}[aria-label$='When?, Poll']", row(&poll)).as_str());
-    team.ada.wait_for(format!("{}[aria-label$='final, edited, starred, Saved']", row(&id)).as_str());
+    team.ada.wait_for(format!("{}[aria-label$='final, edited, pinned, Saved']", row(&id)).as_str());
 }

@@ -92,6 +92,6 @@ fn a_tap_reaches_a_link_and_a_long_press_opens_the_sheet(team: &mut Team) {
     team.ada.devtools("Input.dispatchTouchEvent", &down);
     team.until("the sheet", r#"return one("actions").innerText.includes("Reply in thread")"#);
     team.ada.devtools("Input.dispatchTouchEvent", &up);
-    team.ada.click(button("Star for the channel"));
+    team.ada.click(button("Pin to channel"));
     team.until("the star", r#"return message("old 129 link").dataset.starred === "true" && !one("actions")"#);
 }

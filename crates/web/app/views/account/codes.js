@@ -60,18 +60,22 @@ export async function setUpFactor({ handle, secret }, repeat, { reason = "", mor
     { class: "link", href: uri, "data-testid": "factor-secret" },
     factor_secret.replace(/.{4}\B/g, "$& "),
   );
-  const answer = await askUntilRight(t("Set up a second factor"), (typed) => repeat({ ...typed, factor_secret }), [
-    h(
-      "p",
-      { class: "muted" },
-      reason,
-      reason && " ",
-      t("Scan this with an authenticator app, or type the key into the app."),
-    ),
-    h("div", { class: "factor" }, qrCode(qr, t("QR code for your authenticator app")), key),
-    h(Field, { ...CODE, label: t("Code from the app"), inputmode: "numeric" }),
-    more,
-  ]);
+  const answer = await askUntilRight(
+    t("Set up two-factor authentication"),
+    (typed) => repeat({ ...typed, factor_secret }),
+    [
+      h(
+        "p",
+        { class: "muted" },
+        reason,
+        reason && " ",
+        t("Scan this with an authenticator app, or type the key into the app."),
+      ),
+      h("div", { class: "factor" }, qrCode(qr, t("QR code for your authenticator app")), key),
+      h(Field, { ...CODE, label: t("Code from the app"), inputmode: "numeric" }),
+      more,
+    ],
+  );
   await showRecoveryCodes(answer);
   return answer;
 }

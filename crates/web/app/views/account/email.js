@@ -20,7 +20,7 @@ const CODE = /^[\w-]{32}/;
 async function confirm(code) {
   replace(location.pathname);
   const asked = request("POST", "/v1/me/email/confirm", { code }).finally(loadSession);
-  if (await attempt(asked)) toast(t("Your address is confirmed."));
+  if (await attempt(asked)) toast(t("Your email address is confirmed."));
 }
 
 /** @param {Record<string, string>} fields */
@@ -32,8 +32,8 @@ async function send({ email }) {
 }
 
 async function remove() {
-  const text = t("You get no more mails: none about missed messages, and none for a lost password.");
-  if (!await confirmed({ title: t("Remove your address?"), text, action: t("Remove"), danger: true })) return;
+  const text = t("You get no more emails: none about missed messages, and none for a lost password.");
+  if (!await confirmed({ title: t("Remove your email address?"), text, action: t("Remove"), danger: true })) return;
 
   await attempt(request("DELETE", "/v1/me/email"));
   await loadSession();
@@ -44,22 +44,22 @@ export function Email() {
   const { hash } = route.value;
   useEffect(() => void (CODE.test(hash) && confirm(hash)), [hash]);
   const removeButton = (email || new_email) &&
-    h("p", null, h("button", { type: "button", class: "link", onClick: remove }, t("Remove your address")));
+    h("p", null, h("button", { type: "button", class: "link", onClick: remove }, t("Remove your email address")));
   if (!mail) {
-    return [h("p", { class: "muted" }, t("This server sends no mail. Its operator can turn that on.")), removeButton];
+    return [h("p", { class: "muted" }, t("This server sends no email. Its operator can turn that on.")), removeButton];
   }
   const hint = new_email
     ? email
-      ? t("Open the link in the mail to {newAddress}. Until then, mails go to {oldAddress}.", {
+      ? t("Open the link in the email to {newAddress}. Until then, emails go to {oldAddress}.", {
         newAddress: new_email,
         oldAddress: email,
       })
-      : t("Open the link in the mail to {address}.", { address: new_email })
+      : t("Open the link in the email to {address}.", { address: new_email })
     : email
     ? t("Confirmed. Only you and your team's bots see it.")
-    : t("You get a mail with a link that confirms it.");
+    : t("You get an email with a link that confirms it.");
   const field = {
-    label: t("E-mail address"),
+    label: t("Email address"),
     name: "email",
     inputmode: "email",
     autocomplete: "email",
@@ -74,8 +74,8 @@ export function Email() {
     email && h(Setting, {
       kind: "switch",
       name: "missed_mail",
-      label: t("Mail me what I have missed"),
-      hint: t("One mail for all messages that stay new in your inbox for a while."),
+      label: t("Email me what I have missed"),
+      hint: t("One email for all messages that stay new in your inbox for a while."),
       value: missed_mail,
       save: (missed_mail) => savePreference({ missed_mail }),
     }),

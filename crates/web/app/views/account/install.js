@@ -28,7 +28,7 @@ export function InstallOffer() {
   return h(
     "div",
     { class: "row offer install-offer tall-only", "data-testid": "install", onClick: keepFocus },
-    h("span", { class: "grow" }, t("Use this page as an app.")),
+    h("span", { class: "grow" }, t("Use Lockstep as an app.")),
     h(InstallButton, null),
     h("button", decline, icon("close")),
   );

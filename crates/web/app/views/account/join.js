@@ -20,7 +20,7 @@ export function JoinTeam() {
   }, [code]);
   if (rules().passwords !== "on") return h(SignIn, null);
   if (code && code !== dead) return h(Join, { code });
-  const text = t("It has ended, is used up, or was not copied whole. Ask an admin for a new one.");
+  const text = t("It has expired, is used up, or was not copied in full. Ask an admin for a new one.");
   return h(
     Welcome,
     { title: t("This link does not work"), text },

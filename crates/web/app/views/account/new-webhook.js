@@ -28,7 +28,7 @@ export function NewWebhook({ find, noteOf, create, onCreated, close }) {
       const label = t("Anyone with this address can post to {channel}. You cannot see it again.", {
         channel: labelOf(channel),
       });
-      onCreated({ title: t("Webhook address"), label, secret: answer.body.url });
+      onCreated({ title: t("Webhook URL"), label, secret: answer.body.url });
     }
     return answer;
   };

@@ -58,7 +58,7 @@ function NotificationChoice() {
   const ask = (/** @type {boolean} */ next) =>
     !next && Boolean(ringDevice.value) && {
       title: t("Turn off notifications?"),
-      text: t("If you turn this off, alerts no longer ring here while the page is closed."),
+      text: t("If you turn this off, alerts no longer ring here while Lockstep is closed."),
       action: t("Turn off"),
       danger: true,
     };
@@ -75,7 +75,7 @@ function NotificationChoice() {
       isLocal: true,
     }),
     isOn && pushError.value &&
-    h(ErrorNote, null, t("Notifications come only while this page is open. {reason}", { reason: pushError.value })),
+    h(ErrorNote, null, t("Notifications arrive only while Lockstep is open. {reason}", { reason: pushError.value })),
   ];
 }
 
@@ -93,7 +93,7 @@ function Installation() {
     : wayToInstall()
     ? t("It gets an icon and a window of its own.")
     : t("If your browser can install it, its menu says “Install” or “Add to Home Screen”.");
-  return h(FactRow, { icon: "phone", title: t("This page as an app"), text }, h(InstallButton, null));
+  return h(FactRow, { icon: "phone", title: t("Lockstep as an app"), text }, h(InstallButton, null));
 }
 
 export const NotificationSettings = () => [
@@ -102,12 +102,12 @@ export const NotificationSettings = () => [
   isShared() && [
     setting(
       t("Devices"),
-      t("They get a notification while you are away, also with the page closed."),
+      t("They get a notification while you are away, even if Lockstep is closed."),
       h(Devices, null),
     ),
     setting(t("Keywords"), t("A message with one of these counts like a mention of you."), h(Keywords, null)),
-    setting(t("Pause|noun"), t("No notifications and no mails. Your inbox keeps everything."), h(Pause, null)),
+    setting(t("Pause|noun"), t("No notifications and no emails. Your inbox keeps everything."), h(Pause, null)),
     setting(t("Quiet hours"), t("A pause that comes back each day."), h(QuietHours, null), h(QuietDays, null)),
-    setting(t("E-mail"), t("For missed messages, and for a lost password."), h(Email, null)),
+    setting(t("Email"), t("For missed messages, and for a lost password."), h(Email, null)),
   ],
 ];

@@ -59,14 +59,14 @@ function Forgotten({ back }) {
     "If an account has the address {address}, a link is on its way. If nothing comes, ask an admin for one.",
     { address },
   );
-  return address ? h(Welcome, { title: t("Check your mail"), text: sent, note }) : h(
+  return address ? h(Welcome, { title: t("Check your email"), text: sent, note }) : h(
     Welcome,
     { title: t("Forgot your password?"), text: t("You get a link with which you choose a new one."), note },
     h(
       Form,
       { testid: "forgotten", action: t("Send the link"), large: true, send },
       h(Field, {
-        label: t("E-mail address"),
+        label: t("Email address"),
         name: "email",
         inputmode: "email",
         autocomplete: "email",
@@ -92,7 +92,7 @@ function Credentials({ forget }) {
     ? h("button", { type: "button", class: "link", onClick: forget }, t("Forgot your password?"))
     : isClosed
     ? t("New here, or forgot your password? Ask an admin for a link.")
-    : t("This cluster is open: nobody checks who you are.");
+    : t("Sign-in is off: nobody checks who you are.");
   return h(
     Welcome,
     { title: t("Sign in to {team}", { team: teamName() }), text: location.host, note },
@@ -102,7 +102,7 @@ function Credentials({ forget }) {
       Form,
       { testid: "signin", action: t("Sign in"), large: true, send },
       h(Field, {
-        label: isClosed ? t("Username or e-mail address") : t("Username"),
+        label: isClosed ? t("Username or email address") : t("Username"),
         name: "handle",
         hint: !isClosed && t("Others see this name beside your messages."),
         required: true,

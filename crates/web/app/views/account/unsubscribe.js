@@ -21,7 +21,7 @@ export function Unsubscribe({ route: { hash } }) {
       Welcome,
       {
         title: t("Unsubscribe"),
-        text: t("{team} will no longer mail you about missed messages.", { team: teamName() }),
+        text: t("{team} will no longer email you about missed messages.", { team: teamName() }),
         note,
       },
       h(Form, { testid: "unsubscribe", action: t("Unsubscribe"), large: true, send }),

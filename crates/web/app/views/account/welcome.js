@@ -2,19 +2,19 @@
 
 import { h } from "../../lib/dom.js";
 import { icon, logo } from "../../lib/icons.js";
-import { t } from "../../lib/language.js";
+import { plural, t } from "../../lib/language.js";
 import { OpenClusterBar } from "../ui/open-cluster.js";
 /** @import { Child } from "../../lib/dom.js" */
 
-/** @param {number} number */
-const copy = (number) =>
+/** One message, with a tick for each of its copies. */
+const sample = () =>
   h(
     "div",
-    null,
+    { class: "poster-message", "aria-hidden": true },
     h("span", { class: "avatar hue-8", "data-letters": "PR" }),
     h("span", { class: "grow" }, t("We ship at 2 PM 🚀")),
-    h("small", null, t("Copy {number}|noun", { number })),
-    icon("check"),
+    h("small", null, plural(3, "Stored on {count} copy", "Stored on {count} copies")),
+    h("span", { class: "ticks" }, icon("check"), icon("check"), icon("check")),
   );
 
 const poster = () =>
@@ -22,7 +22,7 @@ const poster = () =>
     "aside",
     { class: "poster" },
     h("div", { class: "row" }, logo(), "Lockstep"),
-    h("div", { class: "steps", "aria-hidden": true }, [3, 2, 1].map(copy)),
+    sample(),
     h(
       "div",
       null,

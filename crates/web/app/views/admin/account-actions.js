@@ -39,7 +39,7 @@ async function mailLink(user) {
         showLink(answer.body);
       };
       const hint = t("Leave it empty if an import or an operator has set it. Earlier links stop working.");
-      const field = h(Field, { label: t("E-mail address"), name: "email", inputmode: "email", hint });
+      const field = h(Field, { label: t("Email address"), name: "email", inputmode: "email", hint });
       return h(Form, { action: t("Send"), cancel: close, send }, field);
     },
   ).closed;
@@ -51,7 +51,7 @@ async function toggleAdmin({ handle, admin }) {
   const text = t("Only another admin can give it back.");
   if (
     isOwn &&
-    !await confirmed({ title: t("End your own admin role?"), text, action: t("End it|admin role"), danger: true })
+    !await confirmed({ title: t("Give up your admin role?"), text, action: t("Give it up|admin role"), danger: true })
   ) return;
   if (!isDone(await askAsAdmin("PATCH", userPath(handle), { admin: !admin }).catch(() => null))) return;
   const name = nameOf(handle);
@@ -77,14 +77,14 @@ async function resetFactor({ handle }) {
   );
   if (
     !await confirmed({
-      title: t("Reset the second factor of {name}?", { name: nameOf(handle) }),
+      title: t("Reset two-factor authentication for {name}?", { name: nameOf(handle) }),
       text,
       action: t("Reset"),
       danger: true,
     })
   ) return;
   const answer = await askAsAdmin("POST", `${userPath(handle)}/second-factor/reset`).catch(() => null);
-  if (isDone(answer)) toast(t("{name} has no second factor now.", { name: nameOf(handle) }));
+  if (isDone(answer)) toast(t("Two-factor authentication is now off for {name}.", { name: nameOf(handle) }));
 }
 
 /** @param {FoundUser} user */
@@ -148,7 +148,7 @@ export function openAccountMenu(anchor, user, onChange) {
     items: [
       { label: t("View profile"), icon: "person", run: () => showProfile(anchor, user.handle) },
       (user.admin || !user.disabled && !isGuest) &&
-      { label: user.admin ? t("End admin role") : t("Make admin"), icon: "shield", run: run(toggleAdmin) },
+      { label: user.admin ? t("Revoke admin role") : t("Make admin"), icon: "shield", run: run(toggleAdmin) },
       isActivePerson && user.handle !== me() &&
       { label: isGuest ? t("Change channels") : t("Make guest"), icon: "hash", run: run(changeGuest) },
       isGuest && user.ends_at && { label: t("Extend access"), icon: "date", run: run(extendAccess) },
@@ -156,9 +156,9 @@ export function openAccountMenu(anchor, user, onChange) {
       !(user.disabled && (isManaged || hasEnded)) &&
       { label: statusOf(user, Date.now()).action, icon: "key", run: run(user.disabled ? bringBack : makeLink) },
       session.value?.mail && isActivePerson &&
-      { label: t("Mail a link"), icon: "send", run: run(mailLink) },
+      { label: t("Email a link"), icon: "send", run: run(mailLink) },
       !user.disabled && (user.has_password || user.seen_at) &&
-      { label: t("Reset second factor"), icon: "key", run: run(resetFactor) },
+      { label: t("Reset two-factor authentication"), icon: "key", run: run(resetFactor) },
       session.value?.passkey_host && isActivePerson &&
       { label: t("Remove passkeys"), icon: "passkey", run: run(resetPasskeys) },
       user.picture && { label: t("Remove photo"), icon: "image", run: run(removePicture) },

@@ -113,8 +113,8 @@ function general(props) {
       type: "url",
       hint: t("Lockstep sends signed requests there. Leave it empty for Socket Mode."),
     }),
-    field(settings, "events_url", t("Address for events"), OWN_ADDRESS),
-    field(settings, "options_url", t("Address for the options of menus"), OWN_ADDRESS),
+    field(settings, "events_url", t("URL for events"), OWN_ADDRESS),
+    field(settings, "options_url", t("URL for the options of menus"), OWN_ADDRESS),
     field({ events: events ?? "all" }, "events", t("Events"), {
       hint: t("“{keyword}”, or names such as {examples}", { keyword: "all", examples: "app_mention, message.im" }),
     }),
@@ -126,8 +126,8 @@ function general(props) {
   });
   const rows = [
     [t("Address"), settings.url ?? t("None: the app connects with Socket Mode")],
-    [t("Address for events"), settings.events_url],
-    [t("Address for the options of menus"), settings.options_url],
+    [t("URL for events"), settings.events_url],
+    [t("URL for the options of menus"), settings.options_url],
     [t("Events"), (events ?? t("All|events")) || t("None|events")],
   ].map(([label, value]) =>
     value && h("li", null, h("div", { class: "grow" }, h("span", { class: "meta" }, label), value))

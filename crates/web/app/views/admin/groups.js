@@ -80,7 +80,7 @@ function GroupForm({ group, members, close }) {
     toast(t("The group is saved."));
   };
   const handle = {
-    label: t("Handle|name for mentions"),
+    label: t("Name for mentions"),
     name: "handle",
     icon: /** @type {const} */ ("at"),
     maxlength: 41,

@@ -49,7 +49,7 @@ function NewGuest({ close }) {
     showLink(answer.body);
   };
   const who = session.value?.mail
-    ? { label: t("E-mail address"), name: "email", inputmode: "email" }
+    ? { label: t("Email address"), name: "email", inputmode: "email" }
     : { label: t("Username"), name: "handle", maxlength: 41 };
   return h(
     Form,

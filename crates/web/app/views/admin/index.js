@@ -100,7 +100,7 @@ export function Admin({ route: { screen: name, parts: [wanted] } }) {
   if (!isAdmin()) {
     const text = session.value?.cluster === "closed"
       ? t("Ask an admin to invite people or to create webhooks.")
-      : t("This cluster is open: anybody can take any username, so there are no accounts to manage.");
+      : t("Sign-in is off: anybody can take any username, so there are no accounts to manage.");
     return h(Screen, { name, title: t("Admin") }, h(Empty, { icon: "shield", title: t("Only for admins"), text }));
   }
 

@@ -45,7 +45,7 @@ function ListField({ list, setList }) {
   const placeholder = "Maria Roe <maria@example.com>\nkenji@example.com\nLena Novak @lena";
   const onInput = (/** @type {any} */ event) => setList(event.target.value);
   const next = session.value?.mail
-    ? t("People with an address get their link by mail.")
+    ? t("People with an email address get their link by email.")
     : t("You get a link for each person.");
   return h(
     "div",
@@ -55,7 +55,7 @@ function ListField({ list, setList }) {
     h(
       "p",
       { class: "meta" },
-      `${t("You can paste from a spreadsheet or a mail.")} ${next} `,
+      `${t("You can paste from a spreadsheet or an email.")} ${next} `,
       h("button", { type: "button", class: "link", onClick: () => attempt(addImported()) }, t("Add imported people")),
     ),
   );
@@ -65,9 +65,9 @@ function ListField({ list, setList }) {
 function row({ line, text, handle, existing, invitation, error }) {
   const { link, mailed, mail_error } = invitation ?? {};
   const state = mailed
-    ? t("Mail is on its way")
+    ? t("Email is on its way")
     : mail_error
-    ? t("No mail: {reason}", { reason: mail_error })
+    ? t("No email: {reason}", { reason: mail_error })
     : existing
     ? t("Existing account")
     : t("New account");

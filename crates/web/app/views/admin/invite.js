@@ -34,7 +34,7 @@ function NewMember({ close }) {
     { testid: "invite", action: t("Invite"), cancel: close, send, blame: { user_exists: "handle" } },
     h("p", { class: "muted" }, t("You get a link at which the person chooses a password.")),
     h(Field, { label: t("Username"), icon: "at", ...handle }),
-    session.value?.mail && h(Field, { label: t("E-mail address (optional)"), name: "email", inputmode: "email" }),
+    session.value?.mail && h(Field, { label: t("Email address (optional)"), name: "email", inputmode: "email" }),
     h(Check, { label: t("Admin|role"), name: "admin", hint: t("Admins manage the team’s people, apps and settings.") }),
   );
 }

@@ -48,7 +48,7 @@ const openCreate = (hasLink, onMade) =>
     return h(
       Form,
       { action: t("Create link"), cancel: close, send },
-      h(Field, { label: t("Days until it ends"), name: "days", value: 7, max: 365, ...number }),
+      h(Field, { label: t("Days until it expires"), name: "days", value: 7, max: 365, ...number }),
       h(Field, { label: t("Most people who can join"), name: "max_uses", value: 50, max: 100_000, ...number }),
       h(
         "p",
@@ -66,7 +66,7 @@ export function JoinLink() {
   const create = () => void openCreate(Boolean(link), setLink);
   const end = async () => {
     const text = t("Nobody can join with it any more. People who have joined stay.");
-    if (!await confirmed({ title: t("End the join link?"), text, action: t("End link"), danger: true })) return;
+    if (!await confirmed({ title: t("Revoke the join link?"), text, action: t("Revoke link"), danger: true })) return;
     if (await attempt(request("DELETE", PATH))) setLink(null);
   };
   const more = (/** @type {any} */ event) =>
@@ -74,7 +74,7 @@ export function JoinLink() {
       label: t("Actions for the join link"),
       align: "end",
       items: [{ label: t("New link"), icon: "retry", run: create }, {
-        label: t("End link"),
+        label: t("Revoke link"),
         icon: "delete",
         danger: true,
         run: end,

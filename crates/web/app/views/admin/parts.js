@@ -84,9 +84,9 @@ export const ending = (sign, title, text) =>
 
 /** @param {Invitation} invitation @param {boolean} [isReset] @param {Child} [below] */
 export function showLink({ handle, link, mailed, mail_error }, isReset, below) {
-  const error = mail_error ? `${t("No mail was sent: {reason}.", { reason: mail_error })} ` : "";
+  const error = mail_error ? `${t("No email was sent: {reason}.", { reason: mail_error })} ` : "";
   const next = mailed
-    ? t("A mail with this link is on its way to {name}.", { name: nameOf(handle) })
+    ? t("An email with this link is on its way to {name}.", { name: nameOf(handle) })
     : t("Send this link to {name}.", { name: nameOf(handle) });
   const label = `${error}${next} ${t("It works once, within a week. You cannot see it again.")}`;
   showSecret({ title: isReset ? t("Password link") : t("Invitation link"), label, secret: link ?? null, below });

@@ -42,7 +42,7 @@ const endings = ({ admin, sessions, tokens, webhooks, devices, mail, invitations
     ),
     devices.length > 0 &&
     ending("bell", plural(devices.length, "Pushes to {count} device", "Pushes to {count} devices"), quoted(devices)),
-    mail && ending("send", t("Mails"), t("{name} gets no more mails about messages.", { name })),
+    mail && ending("send", t("Emails"), t("{name} gets no more emails about messages.", { name })),
     scheduled > 0 &&
     ending(
       "clock",

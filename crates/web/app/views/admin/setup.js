@@ -86,7 +86,7 @@ const personal = (text) =>
 const invite = () => [
   h(Head, { title: t("Invite your team"), text: t("You also find this under Admin.") }),
   h(JoinLink, null),
-  personal(t("Paste names or e-mail addresses.")),
+  personal(t("Paste names or email addresses.")),
   finish(),
 ];
 

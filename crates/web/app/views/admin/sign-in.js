@@ -45,14 +45,16 @@ const Passwords = () =>
   });
 
 const REQUIRE = {
-  title: t("Require a second factor?"),
-  text: t("Everyone with a password and no second factor is signed out, and must set one up. That includes you."),
+  title: t("Require two-factor authentication?"),
+  text: t(
+    "Everyone who has a password but no two-factor authentication is signed out, and must set it up. That includes you.",
+  ),
   action: t("Require it"),
   danger: true,
 };
 const RELAX = {
-  title: t("Make the second factor optional?"),
-  text: t("A password alone then opens each account that has no second factor."),
+  title: t("Make two-factor authentication optional?"),
+  text: t("A password is then enough for each account without two-factor authentication."),
   action: t("Make it optional"),
   danger: true,
 };
@@ -62,8 +64,8 @@ const SecondFactor = () =>
     name: "second_factor_required",
     testid: "factor-rule",
     kind: "switch",
-    label: t("Require a second factor"),
-    hint: t("People without one set it up at their next sign-in."),
+    label: t("Require two-factor authentication"),
+    hint: t("People without it set it up at their next sign-in."),
     value: rules().second_factor_required,
     ask: (isOn) => isOn ? REQUIRE : RELAX,
     save: (second_factor_required) => save({ second_factor_required }),
@@ -114,6 +116,10 @@ export function SignInRules() {
     provider && setting(t("Passwords"), t("The people who may sign in with one."), h(Passwords, null)),
     provider && setting(t("Passkeys"), t("For people who use single sign-on."), h(Passkeys, null)),
     setting(t("Company directory"), t("It adds and removes people and groups."), h(CompanyDirectory, null)),
-    setting(t("Second factor"), t("A one-time code for each sign-in with a password."), h(SecondFactor, null)),
+    setting(
+      t("Two-factor authentication"),
+      t("A one-time code for each sign-in with a password."),
+      h(SecondFactor, null),
+    ),
   ];
 }

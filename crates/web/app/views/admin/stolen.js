@@ -48,7 +48,7 @@ function suspendedList({ handle, opened, suspended, tokens }) {
 /** A suspended or removed person gets no link. @param {StolenReset} reset @param {boolean} isClosed */
 function showResult(reset, isClosed) {
   if (!isClosed) return showLink(reset, true, suspendedList(reset));
-  const title = t("The account stays closed until you bring it back");
+  const title = t("The account stays locked until you bring it back");
   openDialog({ title }, (close) => [suspendedList(reset), done(close)]);
 }
 
@@ -60,7 +60,7 @@ export async function resetStolen({ handle, disabled }) {
   const monthAgo = new Date(Date.now() - THEFT_MS).toISOString().slice(0, 10);
   const secrets = distinct(removal.secrets);
   const text = [
-    t("This ends its password, second factor, passkeys, sessions, tokens, webhooks, devices and e-mail address."),
+    t("This removes its password, two-factor authentication, passkeys, sessions, tokens, webhooks, devices and email address."),
     t("The person keeps their role and messages, and gets back in with a new link."),
     t("The accounts, apps and webhooks that it has opened since the theft are suspended."),
     t("The roles and other powers that it has granted are taken back. Its other changes stay, and the bot lists them for the admins."),

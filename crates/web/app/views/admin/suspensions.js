@@ -106,7 +106,7 @@ async function replaceWebhook({ id, user, channel = "" }) {
   const answer = await askAsAdmin("POST", "/v1/webhooks", { channel: `#${channel}` });
   if (!isDone(answer)) return;
 
-  showSecret({ title: t("Webhook address"), label: t("Enter this URL in the sender."), secret: answer.body.url });
+  showSecret({ title: t("Webhook URL"), label: t("Enter this URL in the sender."), secret: answer.body.url });
   await request("DELETE", withQuery(`/v1/webhooks/${id}`, { user }));
 }
 

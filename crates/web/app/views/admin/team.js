@@ -53,8 +53,8 @@ const PUSH_TEXT = {
 };
 const MAIL_TEXT = {
   name: "mail_text",
-  label: t("Show names and texts in mails"),
-  hint: t("Mail servers can read and keep them. Without this, a mail says only that messages came."),
+  label: t("Show names and texts in emails"),
+  hint: t("Mail servers can read and keep them. Without this, an email says only that messages have arrived."),
 };
 const LINK_PREVIEWS = {
   name: "link_previews",

@@ -213,7 +213,7 @@ test("a team warns of people in its rotation whom a step for everybody misses", 
 test("a card does not claim to ring a removed person", () => {
   learnPerson({ handle: "gus", disabled: true });
   assert.match(textOf(AlertCard, { alert: { ...ALERT, ringing: ["gus", "bob"] } }), /Ringing bob\./);
-  assert.match(textOf(AlertCard, { alert: { ...ALERT, ringing: ["gus"] } }), /Nobody can be rung/);
+  assert.match(textOf(AlertCard, { alert: { ...ALERT, ringing: ["gus"] } }), /Nobody can be paged/);
 });
 
 test("a test that still rings does not count as unanswered", async () => {

@@ -24,7 +24,7 @@ export function readPaging(typed, channel) {
 
 export const pagingUsage = () =>
   allTeams().length
-    ? t("Name an on-call team and the trouble, such as: {command} the site is down", {
+    ? t("Name an on-call team and the problem, such as: {command} the site is down", {
       command: ["/page", `@${allTeams()[0].handle}`].join(" "),
     })
     : t("You can see no on-call team. Ask an admin to add you to its channel.");

@@ -28,7 +28,7 @@ function whom(team, person) {
   const people = [...new Set(steps.slice(0, last < 0 ? undefined : last + 1).flat())];
   const values = { b, names: someNames(people, nameOf), team: team.title };
 
-  if (!people.length) return t("Nobody can be rung");
+  if (!people.length) return t("Nobody can be paged");
   if (last < 0) return rich("This rings <b>{names}</b> in {team}, but may reach no device", values);
   return last === 0 && !person && team.policy.steps[0].target === "on_call"
     ? rich("This rings <b>{names}</b>, who is on call in {team}", values)

@@ -36,7 +36,7 @@ function tellStep({ type, user, people, ways, target, step, round }) {
 
   if (type === "skipped") {
     if (!names) {
-      return ["mute", rich("<b>Skipped</b> step {step}", { b, step }), dotted([t("Nobody can be rung"), note])];
+      return ["mute", rich("<b>Skipped</b> step {step}", { b, step }), dotted([t("Nobody can be paged"), note])];
     }
     const reason = t("No device can ring {names}", { names });
     return ["mute", rich("Step {step} rang <b>only the open web app</b>", { b, step }), dotted([reason, note])];
@@ -48,7 +48,7 @@ function tellStep({ type, user, people, ways, target, step, round }) {
 
 /** @type {Record<string, string>} */
 const CAUSES = {
-  news: t("There is news"),
+  news: t("The alert got worse"),
   timeout: t("The acknowledgement has timed out"),
   snooze: t("The snooze has ended"),
   pause: t("The pause has ended"),
@@ -84,7 +84,7 @@ function tell(moment, origin) {
       return [
         "retry",
         richPlural(moment.count ?? 1, "Fired <b>{count} more time</b>", "Fired <b>{count} more times</b>", { b }),
-        t("Nobody was rung again"),
+        t("Nobody was paged again"),
       ];
     case "acknowledged":
       return ["taken", b([t("{name} acknowledged", { name })]), way];
@@ -107,7 +107,7 @@ function tell(moment, origin) {
     case "paused":
       return ["mute", t("Its source is paused"), until];
     case "low":
-      return ["mute", t("Low severity, so nobody is rung")];
+      return ["mute", t("Low severity, so nobody is paged")];
     case "handover":
       return ["ring", rich("Rang <b>{names}</b>, on call", { b, names }), dotted([t("Handover|of a shift"), way])];
     case "rang_owner":

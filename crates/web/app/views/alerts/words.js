@@ -29,11 +29,11 @@ const STATES = { firing: t("Firing"), acknowledged: t("Acknowledged"), resolved:
 
 /** @type {Record<string, string>} */
 const WAYS = {
-  page: t("Open page|way to ring"),
+  page: t("Web app|way to ring"),
   push: t("Web push"),
   // deno-lint-ignore texts/untranslated
   pushover: "Pushover",
-  mail: t("Mail"),
+  mail: t("Email"),
   webhook: t("Webhook"),
   api: "API",
 };
@@ -83,9 +83,9 @@ export const untilWords = (instant) => t("Until {when}", { when: showWhen(instan
 /** @param {Shift} shift */
 export function gapWords({ from, until, user }) {
   if (user && Date.parse(from) <= now()) {
-    return t("{name} cannot be rung until {when}", { name: firstName(user), when: showWhen(until, true) });
+    return t("{name} cannot be paged until {when}", { name: firstName(user), when: showWhen(until, true) });
   }
-  if (user) return t("{name} cannot be rung from {day}", { name: firstName(user), day: showWeekday(from) });
+  if (user) return t("{name} cannot be paged from {day}", { name: firstName(user), day: showWeekday(from) });
   if (Date.parse(from) <= now()) return t("Nobody is on call until {when}", { when: showWhen(until, true) });
 
   // A change of the clocks makes a day one hour longer.
@@ -109,13 +109,13 @@ export const factsOf = (alert) => dotted([severityName(alert), teamTitle(alert.t
 
 /** @param {Alert} alert */
 export function ringingWords({ ringing, unanswered, team, low, silence }) {
-  if (low) return t("Low severity, so nobody is rung");
+  if (low) return t("Low severity, so nobody is paged");
   if (silence?.kind === "paused") return t("Its source is paused");
   if (ringing.includes(me())) return t("Ringing you");
   if (unanswered) return t("Nobody has answered");
 
   const rung = ringing.filter((user) => !person(user).disabled);
-  if (!rung.length) return t("Nobody can be rung");
+  if (!rung.length) return t("Nobody can be paged");
 
   const names = someNames(rung);
   const isSilent = rung.every((user) => findTeam(team)?.unreachable.includes(user));

@@ -123,7 +123,7 @@ function address(policy) {
       h(
         "div",
         { class: "input s grow address" },
-        h("input", { readonly: true, "aria-label": t("Address for assistants"), value }),
+        h("input", { readonly: true, "aria-label": t("URL for assistants"), value }),
       ),
       h("button", { type: "button", class: "button", onClick: () => copy(value) }, icon("copy"), t("Copy")),
     ),

@@ -67,7 +67,7 @@ function openForm(key, old) {
     return h(
       Form,
       { action: old ? t("Change") : t("Add"), send, cancel: close, testid: "bookmark" },
-      h(Field, { label: t("Address|of a link"), name: "url", value: old?.url, required: true, inputmode: "url" }),
+      h(Field, { label: t("URL|of a link"), name: "url", value: old?.url, required: true, inputmode: "url" }),
       h(Field, { label: t("Name"), name: "title", value: old?.title, maxlength: TITLE_CHARS_MAX }),
       old &&
         h(

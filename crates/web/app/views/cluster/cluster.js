@@ -37,7 +37,7 @@ function Summary({ cluster, error }) {
     ? health(cluster)
     : { level: "bad", headline: t("The state is not known.") };
   const outlook = error ||
-    (cluster?.outlook ? `${sentence(cluster.outlook.text)}.` : t("No data node answers this gateway."));
+    (cluster?.outlook ? `${sentence(cluster.outlook.text)}.` : t("No data node responds to this gateway."));
   return h(HealthBanner, { level, headline, note: outlook, testid: "outlook" });
 }
 

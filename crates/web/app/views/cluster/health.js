@@ -29,7 +29,7 @@ const judged = (level, words, headline) => ({ level, words, headline });
 export function health(cluster) {
   const { outlook, nodes, witnesses, missing_gateways: silent = [], delays = [], disk_problem: disks, problems } =
     cluster;
-  if (!outlook) return judged("bad", t("Cluster down"), t("No data node answers."));
+  if (!outlook) return judged("bad", t("Cluster down"), t("No data node responds."));
   if (!outlook.can_serve || outlook.too_few_copies) {
     return judged("bad", t("Cluster down"), t("Messages cannot be stored now."));
   }
@@ -61,7 +61,7 @@ export function health(cluster) {
     const who = plural(aside.length, "{names} is set aside.", "{names} are set aside.", { names: subject(aside) });
     return judged("warn", words, `${who} ${stored}`);
   }
-  if (problems?.length) return judged("warn", t("Needs attention"), `${problems[0].cause}.`);
+  if (problems?.length) return judged("warn", t("Server needs attention"), `${problems[0].cause}.`);
   if (nodes.length === 1) return judged("ok", t("Server healthy"), t("All is well: Lockstep runs on one data node."));
   if (!outlook.at_once) {
     return judged(

@@ -40,7 +40,7 @@ test("only a complete cluster with a spare node is well", () => {
     [cluster(ALL, { can_serve: false }), "bad", "Messages cannot be stored now."],
     [cluster(ALL, {}, { disk_problem: { room: "low", text: "It fills up" } }), "warn", "It fills up."],
     [cluster(ALL, {}, { disk_problem: { room: "no_texts", text: "It is full" } }), "bad", "It is full."],
-    [cluster([], null), "bad", "No data node answers."],
+    [cluster([], null), "bad", "No data node responds."],
   ];
   for (const [state, ...expected] of cases) assert.deepEqual([health(state).level, health(state).headline], expected);
 });

@@ -32,7 +32,7 @@ export class Watch {
       const answer = await askOverHttp("GET", "/v1/cluster", { signal }).catch(() => null);
       if (signal.aborted) return;
       const reason = answer && explain(answer.body);
-      const refusal = reason ? t("This gateway refuses: {reason}", { reason }) : t("This gateway does not answer.");
+      const refusal = reason ? t("This gateway refuses: {reason}", { reason }) : t("This gateway is not responding.");
       this.error.value = answer?.status === 200 ? "" : refusal;
       if (answer?.status !== 200) continue;
       this.cluster.value = answer.body;

@@ -87,8 +87,8 @@ export const ACTIONS = [
   },
   {
     id: "pin",
-    label: t("Star the last message"),
-    icon: "star",
+    label: t("Pin the last message"),
+    icon: "pin",
     command: "/pin",
     isUnlisted: true,
     run: starLast,

@@ -20,7 +20,7 @@ export function openThread(id) {
 export function toggleStar(message) {
   const isOn = !message.starred_by.includes(me());
   star(message, isOn);
-  announce(isOn ? t("Starred for everybody here.") : t("Your star is removed."));
+  announce(isOn ? t("Pinned for everybody here.") : t("Your pin was removed."));
 }
 
 /** An editor that was open keeps its typed text as a draft. @param {Message} message @param {Reader} reader */

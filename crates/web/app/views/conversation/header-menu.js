@@ -99,7 +99,7 @@ export function openConversationMenu(button, reader) {
       marker.isKept && hasUnread(key) &&
       { label: t("Mark as read"), icon: "check", run: () => markConversationRead(key, marker) },
       "-",
-      { label: t("Starred messages"), icon: "star", href: starsPath(key) },
+      { label: t("Pinned messages"), icon: "pin", href: starsPath(key) },
       { label: t("Files"), icon: "file", href: `/files/${encodeURIComponent(key)}` },
       { label: t("Jump to date"), icon: "date", run: () => showDates(button, reader) },
       mayBookmark(key) && { label: t("Add a bookmark"), icon: "link", run: () => attempt(newBookmark(key)) },

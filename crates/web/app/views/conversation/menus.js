@@ -82,15 +82,15 @@ async function askForReminder(button, { id }) {
   if (at) attempt(remind(id, at));
 }
 
-/** A star is public, unlike Slack's, so its item says so. @param {Message} message @returns {Item} */
+/** The screens call a star a "pin", because everybody in the conversation sees it. @param {Message} message @returns {Item} */
 function starItem(message) {
   const run = () => toggleStar(message);
-  if (message.starred_by.includes(me())) return { label: t("Remove your star"), icon: "star", run };
-  const label = isDirect(message.channel) ? t("Star for the conversation") : t("Star for the channel");
+  if (message.starred_by.includes(me())) return { label: t("Remove your pin"), icon: "pin", run };
+  const label = isDirect(message.channel) ? t("Pin to conversation") : t("Pin to channel");
   return {
     label,
-    icon: "star",
-    hint: h("span", { class: "meta below", "data-note": t("Everybody here sees it|star") }),
+    icon: "pin",
+    hint: h("span", { class: "meta below", "data-note": t("Everybody here sees it|pin") }),
     run,
   };
 }

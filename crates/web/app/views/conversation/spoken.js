@@ -32,7 +32,7 @@ export function marksOf({ id, poll, files = [], edited_at, starred_by, deleted_a
     poll && t("Poll"),
     files.length > 0 && plural(files.length, "{count} file", "{count} files"),
     edited_at && t("edited"),
-    starred_by.length > 0 && t("starred|message"),
+    starred_by.length > 0 && t("pinned|message"),
     isSaved(id) && t("Saved|for later"),
   ];
 }

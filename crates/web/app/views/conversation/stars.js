@@ -24,11 +24,11 @@ export function starMark(message) {
 
   const { starred_by: handles } = message;
   const words = (/** @type {number | undefined} */ max) =>
-    t("Starred by {names}", { names: namesOf(handles, handles.length, max) });
+    t("Pinned by {names}", { names: namesOf(handles, handles.length, max) });
   return h(
     "p",
     { class: "saved-mark stars", title: words(undefined) },
-    icon("star"),
+    icon("pin"),
     h("span", { class: "cut" }, words(NAMED_MAX)),
   );
 }
@@ -51,12 +51,12 @@ function useCount({ channel: key, window }) {
 /** @param {{ reader: Reader }} props */
 export function StarsLink({ reader: { timeline } }) {
   const count = useCount(timeline);
-  const title = t("Starred messages");
+  const title = t("Pinned messages");
   const props = {
     href: starsPath(timeline.channel),
     title,
     "aria-label": count ? `${title}: ${count}` : title,
     "data-testid": "star-count",
   };
-  return h("a", { ...props, class: count ? "tool worded wide-only" : "tool wide-only" }, icon("star"), count);
+  return h("a", { ...props, class: count ? "tool worded wide-only" : "tool wide-only" }, icon("pin"), count);
 }

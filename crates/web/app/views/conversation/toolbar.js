@@ -70,7 +70,7 @@ export function Toolbar({ message, reader, wasVisited }) {
       ? tool("later", t("Save for later"), LETTERS.save, () => toggleSaved(message), {
         "aria-pressed": isSaved(message.id),
       })
-      : tool("star", t("Star for the channel"), LETTERS.star, () => toggleStar(message), { "aria-pressed": isStarred }),
+      : tool("pin", t("Pin to channel"), LETTERS.star, () => toggleStar(message), { "aria-pressed": isStarred }),
     tool("more", t("More actions"), "", (button) => openActions(button, message, reader), { "aria-haspopup": "menu" }),
   );
 }

@@ -24,7 +24,7 @@ test("a further try copies only the missing file, and changes its key only after
   const keys = answerWith(copied("11"), null, aborted, copied("12"));
   const watch = newWatch();
 
-  await assert.rejects(copyFiles(FILES, "general", watch), /b\.png.*does not answer/);
+  await assert.rejects(copyFiles(FILES, "general", watch), /b\.png.*not responding/);
   await assert.rejects(copyFiles(FILES, "general", watch), /b\.png.*Try again/);
   assert.deepEqual(await copyFiles(FILES, "general", watch), ["11", "12"]);
   assert.deepEqual(keys.map((key) => keys.indexOf(key)), [0, 1, 1, 3]);

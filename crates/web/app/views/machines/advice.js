@@ -18,7 +18,7 @@ const TITLES = {
   bucket: t("About the bucket for files"),
   backup: t("About the backups"),
   certificate: t("About a certificate"),
-  mail: t("About mail"),
+  mail: t("About email"),
   app: t("About an app"),
   dns: t("About the DNS"),
   upgrade: t("About the upgrade"),

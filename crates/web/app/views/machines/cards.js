@@ -15,7 +15,7 @@ const STATES = {
   set_aside: [t("Set aside|state"), t("Catching up")],
   joining: [t("Joining"), t("Copying the data")],
   drained: [t("Paused"), t("Out for maintenance")],
-  down: [t("Down|machine"), t("Does not answer")],
+  down: [t("Down|machine"), t("Not responding")],
 };
 /** A slower disk is marked. */
 export const FLUSH_US_MAX = 100_000;

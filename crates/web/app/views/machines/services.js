@@ -27,8 +27,8 @@ const showBackupSteps = () =>
   ]);
 
 const showMailSteps = () =>
-  showSteps(t("Set up mail"), [
-    t("Look up the SMTP server and the password at your mail provider."),
+  showSteps(t("Set up email"), [
+    t("Look up the SMTP server and the password at your email provider."),
     t("On the server, type {command}.", { command: COMMANDS.setMail }),
   ]);
 
@@ -82,8 +82,8 @@ async function testMail() {
   if (fault) toast(fault, { bad: true });
   else {toast(
       sentTo
-        ? t("A test mail is on its way to {address}.", { address: sentTo })
-        : t("The mail server answers. Add your address to get a test mail."),
+        ? t("A test email is on its way to {address}.", { address: sentTo })
+        : t("The mail server responds. Add your email address to get a test email."),
     );}
 }
 
@@ -93,18 +93,18 @@ function mail({ settings: { mail_host: host, mail_from: from } }) {
   if (host) {
     return service(
       "send",
-      t("Mail"),
+      t("Email"),
       t("Sent through {host}", { host }),
       t("From {address}.", { address: from ?? "" }),
       test,
     );
   }
-  if (session.value?.mail) return service("send", t("Mail"), t("Set in this machine's file"), "", test);
+  if (session.value?.mail) return service("send", t("Email"), t("Set in this machine's file"), "", test);
   return service(
     "send",
-    t("Mail"),
+    t("Email"),
     t("Off"),
-    t("Without mail, you hear nothing of an outage."),
+    t("Without email, you hear nothing of an outage."),
     button(t("Set up"), showMailSteps),
   );
 }

@@ -9,7 +9,7 @@ const storesMessages = ({ nodes, state }) => nodes.length > 0 && (state === "hea
 
 /** @type {Record<string, (name: string) => string>} */
 const STATES = {
-  down: (name) => t("{name} does not answer.", { name }),
+  down: (name) => t("{name} is not responding.", { name }),
   set_aside: (name) => t("{name} was set aside.", { name }),
   slow: (name) => t("{name} is slow.", { name }),
   joining: (name) => t("{name} is joining.", { name }),

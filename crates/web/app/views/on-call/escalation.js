@@ -91,7 +91,7 @@ function stepLine(team, step, place) {
       h("span", { class: "meta" }, t("{name}, right now", { name: nameOf(people[0]) })),
     step.target === "everybody" &&
       h("span", { class: "meta" }, plural(people.length, "{count} person", "{count} people")),
-    people.every((user) => team.unreachable.includes(user)) && said("mute", t("Cannot be rung"), "warn"),
+    people.every((user) => team.unreachable.includes(user)) && said("mute", t("Cannot be paged"), "warn"),
   );
 }
 
@@ -103,7 +103,8 @@ function timeOutLine(team) {
     label: t("How long an acknowledgement lasts"),
     value,
     values: [...new Set([...ACKNOWLEDGED_S, value])],
-    show: (seconds) => seconds ? t("after {time}, or for news", { time: lasted(seconds) }) : t("only for news"),
+    show: (seconds) =>
+      seconds ? t("after {time}, or if it gets worse", { time: lasted(seconds) }) : t("only if it gets worse"),
   }, team.may_edit && set);
   return h(
     "li",

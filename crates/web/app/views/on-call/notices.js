@@ -55,7 +55,7 @@ function gapWarning(team, gap) {
 function deviceWarning(team) {
   if (team.unreachable.includes(me())) {
     return warning(
-      t("You cannot be rung yet"),
+      t("You cannot be paged yet"),
       t("Add your phone, and answer a test on it."),
       h("a", { class: "button s primary", href: "/settings/rings" }, t("Add a device")),
     );

@@ -56,7 +56,7 @@ function allButtons({ total = 0, firing = 0, revision }, team) {
     answerAll(withQuery(`/v1/open-alerts/${verb}`, { revision, team, page: "true" }));
   const resolve = async () => {
     const title = plural(total, "Resolve {count} alert?", "Resolve {count} alerts?");
-    const text = t("Nobody is rung for them any more, until their sources fire again.");
+    const text = t("Nobody is paged for them any more, until their sources fire again.");
     if (await confirmed({ title, text, action: t("Resolve all") })) await send("resolve");
   };
   return revision && total > 1 && h(

@@ -62,7 +62,7 @@ function Devices() {
 
   const count = list.items.length;
   const words = count
-    ? plural(count, "You can be rung on {count} device", "You can be rung on {count} devices")
+    ? plural(count, "You can be paged on {count} device", "You can be paged on {count} devices")
     : t("No device can ring you. Add one.");
   const link = { class: count ? "alert-said covers" : "alert-said alert-gap covers", href: "/settings/rings" };
   return h("li", null, h("a", link, icon(count ? "ok" : "mute"), h("span", { class: "grow" }, words), icon("forward")));

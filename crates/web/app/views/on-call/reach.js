@@ -67,24 +67,24 @@ function DeviceList({ setup, test, reload }) {
 /** @param {RingSetup} setup @param {() => unknown} reload */
 function otherWays(setup, reload) {
   const { mail, email } = session.value ?? {};
-  const address = email ?? h("a", { class: "link", href: "/settings/notifications" }, t("Add your address"));
+  const address = email ?? h("a", { class: "link", href: "/settings/notifications" }, t("Add your email address"));
   const setMail = (/** @type {boolean} */ mail) => thenReload(request("PATCH", SETUP_API, { mail }), reload);
   return h(
     "ul",
     { class: "box on-call-list" },
     wayRow(
-      { sign: "speaker", name: t("The open page"), text: t("Rings aloud while Lockstep is open") },
+      { sign: "speaker", name: t("Web app"), text: t("Rings aloud while Lockstep is open") },
       button([icon("play"), t("Play the sound")], () => playRing(), { class: "tool worded" }),
-      h(RowSwitch, { ...ofBrowser("rings-aloud", ringsAloud), label: t("Ring in the open page") }),
+      h(RowSwitch, { ...ofBrowser("rings-aloud", ringsAloud), label: t("Ring in the web app") }),
     ),
     wayRow(
       {
         sign: "mail",
-        name: t("E-mail"),
-        text: mail ? address : t("This server sends no mail. Its operator can turn that on."),
+        name: t("Email"),
+        text: mail ? address : t("This server sends no email. Its operator can turn that on."),
       },
       mail && email &&
-        h(RowSwitch, { name: "mail", label: t("Send alerts by mail"), value: setup.mail, save: setMail }),
+        h(RowSwitch, { name: "mail", label: t("Send alerts by email"), value: setup.mail, save: setMail }),
     ),
     setup.webhook &&
       wayRow({ sign: "ring", name: t("SMS and voice"), text: t("Your team’s own service gets each ring for you") }),
@@ -122,8 +122,8 @@ export function Reach() {
 
   const count = setup.devices.filter(({ counts, silent }) => counts && !silent).length;
   const title = count
-    ? plural(count, "You can be rung on {count} device", "You can be rung on {count} devices")
-    : t("You cannot be rung yet");
+    ? plural(count, "You can be paged on {count} device", "You can be paged on {count} devices")
+    : t("You cannot be paged yet");
   const isGood = setup.devices.some(({ counts, silent, failing }) => counts && !silent && !failing);
   const test = () => attempt(request("POST", TEST_API, {})).then(reload);
   return h(
@@ -138,7 +138,7 @@ export function Reach() {
       t("An alert rings all of them at once, through muted channels and quiet hours."),
       h(DeviceList, { setup, test, reload }),
     ),
-    setting(t("Other ways"), t("These ring too, but do not count as devices."), otherWays(setup, reload)),
+    setting(t("Other methods"), t("These ring too, but do not count as devices."), otherWays(setup, reload)),
     setting(t("Calendar"), t("Your shifts"), h(CalendarLink, null)),
   );
 }

@@ -27,7 +27,7 @@ function ringingWords(ring) {
   const time = ring?.opened_at && lasted((Date.now() - Date.parse(ring.opened_at)) / 1_000);
   return {
     title: time ? t("Firing for {time}", { time }) : t("Ringing you"),
-    text: t("If you acknowledge, you take the alert on, and nobody else is rung."),
+    text: t("If you acknowledge, you take the alert on, and nobody else is paged."),
   };
 }
 

@@ -31,7 +31,7 @@ function secretForm(field, state, save) {
     toast(t("Saved|a change"));
   };
   const remove = async () => {
-    if (await mayRemove(field.label, t("Nobody is rung in this way any more."))) await save({ [field.name]: "" });
+    if (await mayRemove(field.label, t("Nobody is paged by this method any more."))) await save({ [field.name]: "" });
   };
   return [
     state &&
@@ -84,7 +84,7 @@ function Services() {
     { class: "on-call-services" },
     setting(
       t("Monthly test"),
-      t("A test shows who can be rung, before a real alert needs them."),
+      t("A test shows who can be paged, before a real alert needs them."),
       h(Setting, {
         kind: "switch",
         name: "monthly_test",
@@ -116,7 +116,7 @@ function Services() {
       t("SMS and voice"),
       t("Lockstep posts each ring to your own service, which calls the person."),
       secret && h(Secret, { label: t("Each request has this bearer token. You cannot see it again."), secret }),
-      secretForm({ label: t("Address of the webhook"), name: "webhook_url", type: "url" }, webhook, save),
+      secretForm({ label: t("Webhook URL"), name: "webhook_url", type: "url" }, webhook, save),
       webhook && h(Setting, {
         kind: "switch",
         name: "webhook_counts",

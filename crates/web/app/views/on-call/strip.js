@@ -74,7 +74,7 @@ function block(team, shift) {
       "b",
       null,
       h("bdi", { class: "cut" }, user && width < 2 ? firstName(user) : name),
-      isGap && h("span", { role: "img", "aria-label": t("Cannot be rung") }, icon("mute")),
+      isGap && h("span", { role: "img", "aria-label": t("Cannot be paged") }, icon("mute")),
     ),
     h("span", { class: "cut" }, noteOf(shift, width)),
     h("span", { class: "rota-times" }, label),

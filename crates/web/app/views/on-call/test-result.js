@@ -134,7 +134,7 @@ export function TestResult() {
     return h(Empty, {
       icon: "ring",
       title: t("No test alert yet"),
-      text: t("A test shows who can be rung, before a real alert needs them."),
+      text: t("A test shows who can be paged, before a real alert needs them."),
     }, send);
   }
 

@@ -50,7 +50,7 @@ const nobody = (isNarrowed) =>
     : h(Empty, {
       icon: "people",
       title: t("No accounts yet"),
-      text: t("This cluster is open, so people write without an account."),
+      text: t("Sign-in is off, so people write without an account."),
     });
 
 /** @param {{ route: Route }} props */

@@ -25,7 +25,7 @@ import { hasFlag, valuesOf, withFilters, withFlag } from "./query.js";
 /** The choices of "More filters". @type {{ flag: string, sign: IconName, label: string, needsAccount?: boolean }[]} */
 const FLAGS = [
   { flag: "has:link", sign: "link", label: t("Has link") },
-  { flag: "has:star", sign: "star", label: t("Starred") },
+  { flag: "has:star", sign: "pin", label: t("Pinned") },
   { flag: "is:thread", sign: "thread", label: t("In a thread|filter") },
   { flag: "is:saved", sign: "later", label: t("Saved|messages"), needsAccount: true },
   { flag: "to:me", sign: "at", label: t("To me"), needsAccount: true },

@@ -18,18 +18,18 @@ export function Stars({ route }) {
   useWatch(({ type, message }) => type.includes("star") && (!key || message?.channel === key), list.reload);
   const back = key && h("a", { class: "button", href: channelPath(key) }, t("Open the conversation"));
   const text = key
-    ? t("Messages that anybody stars in this conversation are listed here.")
-    : t("Star a message to find it here again. Everybody in its conversation sees your star.");
+    ? t("Messages that anybody pins in this conversation are listed here.")
+    : t("Pin a message to find it here again. Everybody in its conversation sees your pin.");
   return h(
     Screen,
     {
       name: "stars",
-      title: key ? t("Starred in {conversation}", { conversation: labelOf(key) }) : t("Starred"),
+      title: key ? t("Pinned in {conversation}", { conversation: labelOf(key) }) : t("Pinned"),
       tools: back && h("span", { class: "wide-only" }, back),
     },
     list.isCurrent &&
       (list.isEmpty
-        ? h(Empty, { icon: "star", title: t("No starred messages"), text }, back)
+        ? h(Empty, { icon: "pin", title: t("No pinned messages"), text }, back)
         : h(Hits, { ids: list.items })),
     h(More, { list, label: t("Show older ones") }),
   );

@@ -18,7 +18,7 @@ export function tips() {
       tip(`from:${me()}`, t("Written by a person, or from:me")),
       tip(`from:"${t("Ann Alpha|example of a name")}"`, t("A name with spaces needs quotes")),
       tip("in:#general", t("In a channel")),
-      tip(`in:@${t("name|of a person")}`, t("In a direct conversation")),
+      tip(`in:@${t("name|of a person")}`, t("In a direct message")),
       tip(`before:${today().slice(0, 8)}01`, t("Before a day. Also after: and on:")),
       tip("on:yesterday", t("On that day. Also on:today")),
       tip(`during:${today().slice(0, 7)}`, t("In a month or a year")),

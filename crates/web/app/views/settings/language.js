@@ -23,7 +23,7 @@ export function LanguageSetting() {
   const [value, setValue] = useState(keptChoice() ?? "");
   const save = async (/** @type {string} */ choice) => {
     if (!await chooseLanguage(choice || null)) {
-      throw new Error(t("This browser keeps no settings, so the page cannot change its language."));
+      throw new Error(t("This browser does not store settings, so the language cannot be changed."));
     }
     setValue(choice);
   };
@@ -31,7 +31,9 @@ export function LanguageSetting() {
     name: "language",
     kind: "select",
     label: t("Language"),
-    hint: t("For the page, pushes and mails. An AI model made the translations, so they may have mistakes."),
+    hint: t(
+      "For the web app, push notifications and emails. An AI model made the translations, so they may have mistakes.",
+    ),
     choices: [
       { value: "", label: t("The browser's language ({name})", { name: ownName(browserLanguage) }) },
       ...LANGUAGES.map((tag) => ({ value: tag, label: ownName(tag), lang: tag })),

@@ -60,7 +60,7 @@ function zoneLine(saved) {
 
 function Profile() {
   const { display_name, picture, title, time_zone } = person(me());
-  const hint = t("The page cuts out the square in the middle.");
+  const hint = t("The picture is cropped to a square.");
   return [
     h(Portrait, { hasPicture: Boolean(picture), hint, save: savePicture }, h(Avatar, { handle: me(), size: "l" })),
     h(Setting, {
@@ -158,7 +158,7 @@ const Rings = onDemand(() => import("../on-call/reach.js").then(({ Reach }) => R
 const TABS = [
   { href: "/settings", label: t("Account"), View: Account },
   { href: "/settings/notifications", label: t("Notifications"), View: NotificationSettings },
-  { href: "/settings/rings", label: t("How you are rung"), View: Rings, isShown: hasOnCall },
+  { href: "/settings/rings", label: t("Alert devices"), View: Rings, isShown: hasOnCall },
   // Only an account can connect an assistant.
   { href: "/settings/assistants", label: t("Assistants"), View: Assistants, isShown: () => session.value?.account },
 ];

@@ -36,9 +36,11 @@ async function renew() {
 
 async function turnOff() {
   const text = rules().second_factor_required
-    ? t("Your team requires one. So you are signed out, and set up a new one at your next sign-in.")
+    ? t("Your team requires it, so you will be signed out and must set it up again at your next sign-in.")
     : t("Your password alone then opens your account.");
-  if (!await confirmed({ title: t("Turn off your second factor?"), text, action: t("Turn off"), danger: true })) return;
+  if (
+    !await confirmed({ title: t("Turn off two-factor authentication?"), text, action: t("Turn off"), danger: true })
+  ) return;
   return askWithPassword("POST", "/v1/me/second-factor/remove", {});
 }
 
@@ -110,9 +112,9 @@ export function WaysIn() {
   return [
     (!provider || own?.password) &&
     setting(t("Password"), t("A new password signs your other browsers out."), passwordRow()),
-    !own && setting(t("Second factor"), null, h(Loading, { of: loaded, rows: 1 })),
+    !own && setting(t("Two-factor authentication"), null, h(Loading, { of: loaded, rows: 1 })),
     own?.password && setting(
-      t("Second factor"),
+      t("Two-factor authentication"),
       t("Your password also needs a code from an app on your phone."),
       h(FactRow, { icon: "shield", title: t("Authenticator app"), text: status, testid: "second-factor" }, buttons),
     ),

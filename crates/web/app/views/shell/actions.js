@@ -141,9 +141,9 @@ export const SHELL_ACTIONS = [
   },
   {
     id: "stars",
-    label: t("Starred messages"),
-    icon: "star",
-    words: t("pin pins pinned|words that find the stars"),
+    label: t("Pinned messages"),
+    icon: "pin",
+    words: t("pins star stars starred|words that find the pins"),
     run: ({ channel }) => go(channel ? starsPath(channel) : "/stars"),
   },
   { id: "read", label: t("Mark the conversation as read"), icon: "check", needsPlace: true, run: markOpenRead },

@@ -4,7 +4,7 @@ import { h, memo } from "../../lib/dom.js";
 import { useEffect } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
-import { summary } from "../../store/inbox.js";
+import { hasInbox } from "../../store/inbox.js";
 import { goHome, openChannel, route } from "../../store/router.js";
 import { hasOnCall, me, session } from "../../store/session.js";
 import { onCallViews } from "../alerts/entrance.js";
@@ -54,9 +54,9 @@ function Dock() {
       { type: "button", "aria-current": here ? null : "page", onClick: goHome },
       icon("home"),
       t("Home|screen"),
-      !summary.value && count,
+      !hasInbox() && count,
     ),
-    summary.value
+    hasInbox()
       ? [
         link("inbox", "inbox", t("Inbox")),
         hasOnCall() && link("alerts", "siren", t("Alerts")),

@@ -38,11 +38,13 @@ const line = (sign, text, action, onClick) => [
 
 function content() {
   if (isWaiting.value) return line("info", t("Many people are arriving right now. You will be connected in a moment."));
-  if (!session.value && isOffline()) return line("offline", t("The server does not answer."), t("Try now"), connectNow);
+  if (!session.value && isOffline()) {
+    return line("offline", t("The server is not responding."), t("Try now"), connectNow);
+  }
 
   const { state, isTroubled } = connection.value;
   if (state === "live" && isPageOld.value) {
-    return line("info", t("There is a new version of this page."), t("Reload"), () => location.reload());
+    return line("info", t("A new version of Lockstep is available."), t("Reload"), () => location.reload());
   }
   if (state === "live" && isIncomplete.value && !isOffline()) {
     return line("info", t("A part of this page did not load."), t("Reload"), () => location.reload());
@@ -57,7 +59,7 @@ function content() {
     ];
     const kept = h("span", { class: "tall-only" }, hints);
     const text = navigator.onLine
-      ? [h("b", null, t("The server does not answer.")), kept, otherGateways()]
+      ? [h("b", null, t("The server is not responding.")), kept, otherGateways()]
       : [h("b", null, t("You are offline.")), kept];
     return line("offline", text, t("Try now"), connectNow);
   }

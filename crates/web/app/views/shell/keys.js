@@ -41,7 +41,7 @@ const allKeys = () => [
     letter(t("React"), "react"),
     letter(t("Forward"), "forward"),
     letter(t("Save for later"), "save"),
-    letter(t("Star for the channel"), "star"),
+    letter(t("Pin to channel"), "star"),
     letter(t("Copy link"), "copyLink"),
     letter(t("Mark as unread"), "unread"),
     letter(t("Edit"), "edit"),

@@ -3,7 +3,7 @@
 import { sentence } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { language, t } from "../../lib/language.js";
-import { summary } from "../../store/inbox.js";
+import { hasInbox } from "../../store/inbox.js";
 import { nameOf, person } from "../../store/people.js";
 import { isPaused } from "../../store/quiet.js";
 import { isAdmin, isGuest, isShared, me, session, teamName } from "../../store/session.js";
@@ -75,9 +75,9 @@ export const openTeamMenu = (anchor) =>
     label: teamName(),
     items: [
       // With an inbox, the sidebar has this screen.
-      !summary.value && { label: t("All unread"), icon: "unread", href: "/unread" },
+      !hasInbox() && { label: t("All unread"), icon: "unread", href: "/unread" },
       { label: filterLabel(), icon: "eye", run: toggleFilter },
-      { label: t("Starred"), icon: "star", href: "/stars" },
+      { label: t("Pinned"), icon: "pin", href: "/stars" },
       "-",
       { label: t("People"), icon: "people", href: "/people" },
       !isGuest() && { label: t("Browse channels"), icon: "globe", href: "/channels" },

@@ -121,7 +121,7 @@ export const ScreenRow = ({ screen, sign, label, count = 0, isUnread = count > 0
 
 /** The main screens of a cluster without an inbox. @returns {Parameters<typeof ScreenRow>[0][]} */
 export const otherScreens = () => [
-  { screen: "stars", sign: "star", label: t("Starred") },
+  { screen: "stars", sign: "pin", label: t("Pinned") },
   { screen: "people", sign: "people", label: t("People") },
   ...isGuest() ? [] : [/** @type {const} */ ({ screen: "channels", sign: "globe", label: t("Browse channels") })],
 ];

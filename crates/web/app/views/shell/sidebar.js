@@ -6,7 +6,7 @@ import { useEffect, useRef } from "../../lib/hooks.js";
 import { icon, logo } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { computed } from "../../lib/signal.js";
-import { levelOf, newItems, summary } from "../../store/inbox.js";
+import { hasInbox, levelOf, newItems } from "../../store/inbox.js";
 import { later } from "../../store/later.js";
 import { nameOf, person } from "../../store/people.js";
 import { showsOnlyUnread } from "../../store/preferences.js";
@@ -74,7 +74,7 @@ const FilterNote = () =>
 
 /** A cluster without an inbox has none of these lists, so other screens take their room. */
 const FixedRows = () =>
-  summary.value
+  hasInbox()
     ? [
       h(ScreenRow, { screen: "inbox", sign: "inbox", label: t("Inbox"), count: allNew.value }),
       hasOnCall() && h(ScreenRow, { screen: "alerts", sign: "siren", label: t("Alerts") }, onCallViews()?.count()),

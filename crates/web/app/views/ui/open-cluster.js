@@ -9,7 +9,7 @@ export function OpenClusterBar() {
   if (!session.value?.exposed) return null;
 
   const text = rich(
-    "<b>This chat has no passwords.</b> Everybody who reaches it can read, and write under any name. An operator closes it with {command}.",
+    "<b>This chat has no passwords.</b> Everybody who reaches it can read, and write under any name. To require sign-in, an operator runs {command}.",
     // deno-lint-ignore texts/untranslated
     { b: (words) => h("b", null, words), command: h("code", null, "lockstep auth on") },
   );

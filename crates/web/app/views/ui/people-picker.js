@@ -22,13 +22,15 @@ export const personLine = (handle) => [
 ];
 
 /**
+ * Active people come before those who have never joined.
  * @param {string} typed @param {AbortSignal} signal
  * @param {string} [channel] The members of this channel come last, with a note.
  */
 export async function matchPeople(typed, signal, channel) {
   const { users } = await searchPeople({ q: typed, channel, limit: channel ? 100 : MATCHES_MAX }, signal);
   const note = h("span", { class: "meta end" }, t("Already in|a member of the channel"));
-  const ordered = [...users.filter(({ member }) => !member), ...users.filter(({ member }) => member)];
+  const rank = (/** @type {typeof users[number]} */ user) => user.member ? 2 : absenceOf(user) ? 1 : 0;
+  const ordered = users.toSorted((a, b) => rank(a) - rank(b));
   return ordered.map(({ handle, member }) => ({ value: handle, content: [personLine(handle), member && note] }));
 }
 

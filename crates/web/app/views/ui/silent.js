@@ -18,8 +18,8 @@ const hint = (text, action) =>
 
 export function SilentHint() {
   const isOn = wantsNotifications.value && globalThis.Notification?.permission === "granted";
-  if (!isOn) return hint(t("This device is silent."), t("Turn on notifications"));
+  if (!isOn) return hint(t("Notifications are off."), t("Turn on notifications"));
 
   const getsPushes = device.value?.user === me() && !pushError.value;
-  return !getsPushes && hint(t("This device is silent while the page is closed."), t("Check the notifications"));
+  return !getsPushes && hint(t("Notifications are off while Lockstep is closed."), t("Check the notifications"));
 }

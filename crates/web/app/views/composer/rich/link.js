@@ -34,7 +34,7 @@ function addressOf(typed) {
   if (/^[^\s/:@]+@[^\s/]+$/.test(typed)) return `mailto:${typed}`;
   const address = /^[a-z][a-z\d+-]*:(?!\d)/i.test(typed) ? typed : `https://${typed}`;
   if (/^(https?:\/\/|mailto:|tel:)[^\s<>]+$/i.test(address)) return address;
-  throw new Error(t("Enter a web address or a mail address, without spaces."));
+  throw new Error(t("Enter a URL or an email address, without spaces."));
 }
 
 /** @param {TextField} field */
@@ -55,7 +55,7 @@ export async function editLink(field) {
       { action: t("Save"), send, cancel: close },
       h(Field, { label: t("Text"), name: "label", value: label }),
       h(Field, {
-        label: t("Address|of a link"),
+        label: t("URL|of a link"),
         name: "address",
         value: address,
         inputmode: "url",
