@@ -10,7 +10,7 @@ use crate::support::page::LIVE;
 use crate::support::process::Helper;
 use serde_json::{Value, json};
 
-const MANUAL: &str = include_str!("../../../../docs/run/calls.md");
+const MANUAL: &str = include_str!("../../../../docs/administer/calls.md");
 const SECRET: &str = "north-wind";
 /// Chromium calls port 443 only at an address that looks public. Machine 1 has Lockstep, and machine 2 coturn.
 const NETWORK: &str = "set -e

@@ -1,12 +1,12 @@
-//! The commands of `docs/run/first-year.md` and `docs/run/backup.md` as they are printed, with Garage and Mailpit.
+//! The commands of `docs/start/team-setup.md` and `docs/operate/backup.md` as printed, with Garage and Mailpit.
 
 use super::network::{GIVEN, Server, code, isolated, run, until};
 use crate::support::bucket::{Bucket, SECRET, WRITER};
 use crate::support::mailpit::Mailpit;
 use std::time::Instant;
 
-const FIRST_YEAR: &str = include_str!("../../../../docs/run/first-year.md");
-const BACKUP: &str = include_str!("../../../../docs/run/backup.md");
+const TEAM_SETUP: &str = include_str!("../../../../docs/start/team-setup.md");
+const BACKUP: &str = include_str!("../../../../docs/operate/backup.md");
 const ADA: &str = "ada@example.org";
 
 /// The first command of a page with this beginning, for this test's servers.
@@ -35,7 +35,7 @@ fn team() -> (Vec<Server>, Mailpit) {
     servers.extend([2, 3].map(|machine| Server::ready(machine, &format!("join {}", code(1)))));
     run(&format!("on 1 lockstep user change ada --email {ADA}")).is(0, &[]);
     run("on 1 lockstep token create ada test >token").is(0, &[]);
-    let set_mail = printed(FIRST_YEAR, "lockstep set mail");
+    let set_mail = printed(TEAM_SETUP, "lockstep set mail");
     run(&format!("echo wrong | on 2 {set_mail}")).is(1, &["the password", "Nothing was changed"]);
     run(&format!("echo open-sesame | on 2 {set_mail}")).is(0, &["has taken a test mail for ada@example.org"]);
     (servers, mailpit)
@@ -63,7 +63,7 @@ fn the_admin_hears_of_a_dead_machine_of_its_return_and_of_an_outage() {
         let (mut servers, mailpit) = team();
         is_told_once(1, "All mail now goes through 10.0.0.100");
         run("mkdir empty; python3 -m http.server --bind 10.0.0.100 --directory empty &>pings &");
-        until(&format!("on 3 {}", printed(FIRST_YEAR, "lockstep set ping")), "now gets a ping each minute");
+        until(&format!("on 3 {}", printed(TEAM_SETUP, "lockstep set ping")), "now gets a ping each minute");
 
         // The first gateway tells the admins, so another one must take over.
         run("ip link set cable-1 down").is(0, &[]);
@@ -99,7 +99,7 @@ fn a_failed_backup_is_told_and_two_commands_bring_three_lost_machines_back() {
     isolated(|| {
         let (servers, mailpit) = team();
         let mut bucket = Bucket::garage("10.0.0.100:3900".parse().expect("an address"));
-        run(&format!("echo {SECRET} | on 3 {} >key", printed(FIRST_YEAR, "lockstep set backups"))).is(0, &[]);
+        run(&format!("echo {SECRET} | on 3 {} >key", printed(TEAM_SETUP, "lockstep set backups"))).is(0, &[]);
         bucket.kill();
         run("on 1 lockstep backup --now").is(1, &["has failed"]);
         is_told_once(1, "*Problem:* The backup to");
