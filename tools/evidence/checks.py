@@ -81,31 +81,31 @@ def _soak(printed: str) -> str:
 
 CHECKS = {
     "model": Check(
-        "[model](simulation.md#model)",
+        "[model checker](#model-checker)",
         "LOCKSTEP_MODEL_SECONDS=10 cargo test --workspace --test model -- --ignored --nocapture",
         _model,
     ),
-    "safety": _simulation("[safety](simulation.md#safety)", "", 30_000),
-    "operations": _simulation("[every operation](simulation.md#every-operation)", "--operations ", 10_000),
-    "people": _simulation("[private channels](simulation.md#private-channels)", "--people ", 10_000),
-    "rollback": _simulation("[older disks](simulation.md#older-disks)", "--rollback ", 20_000),
-    "liveness": _simulation("[liveness](simulation.md#liveness)", "--liveness ", 1_500),
+    "safety": _simulation("[safety](#simulator)", "", 30_000),
+    "operations": _simulation("[every operation](#simulator)", "--operations ", 10_000),
+    "people": _simulation("[private channels](#simulator)", "--people ", 10_000),
+    "rollback": _simulation("[older disks](#simulator)", "--rollback ", 20_000),
+    "liveness": _simulation("[liveness](#simulator)", "--liveness ", 1_500),
     "power": Check(
-        "[power cuts and failing disks](real-clusters.md#crash-points)",
+        "[power cuts and failing disks](#crash-points)",
         "CRASH_PART=0/16 cargo test --workspace --test crash_points -- --ignored --nocapture every_",
         _power_cuts,
     ),
-    "fuzz": Check("[fuzzing](real-clusters.md#fuzzing)", "tests/fuzz/run.sh --deep --seconds 15", _fuzzing),
+    "fuzz": Check("[fuzzing](#fuzzing)", "tests/fuzz/run.sh --deep --seconds 15", _fuzzing),
     "drill": Check(
-        "[drill, with accounts and alerts](real-clusters.md#drill)",
+        "[drill, with accounts and alerts](#drill)",
         "lockstep drill --alerts 200 --minutes 6 --dir target/drill --json",
         _drill,
     ),
     "failovers": Check(
-        "[failovers](real-clusters.md#failovers)",
+        "[failovers](#real-processes)",
         f"LOCKSTEP_FAILOVERS=500 {CLUSTER_TEST} faults::crashes::many_forced",
         _failovers,
     ),
-    "pushes": Check("[pushes](outgoing.md)", f"{CLUSTER_TEST} measure::push::no_push_is_lost", _pushes),
-    "soak": Check("[soak](real-clusters.md#soak)", ".ci/full soak", _soak),
+    "pushes": Check("push notifications", f"{CLUSTER_TEST} measure::push::no_push_is_lost", _pushes),
+    "soak": Check("[soak](#real-processes)", ".ci/full soak", _soak),
 }

@@ -4,7 +4,6 @@ A failed part keeps its old section, and the others still run. The exit code is 
 """
 
 import argparse
-import shutil
 import sys
 import time
 import traceback
@@ -27,7 +26,8 @@ from . import (
 )
 from .run import ROOT, Failure, Run, say
 
-PAGE = ROOT / "docs/internals/figures.md"
+PAGE = ROOT / "docs/internals/benchmarks.md"
+README = ROOT / "tools/figures/README.md"
 QUICK_PAGE = ROOT / "target/figures-quick.md"
 
 
@@ -37,14 +37,20 @@ class Part:
     # Returns Markdown that begins with a table.
     measure: Callable[[Run], str]
     has_quick_form: bool = True
+    # Results that only developers need are written into the README instead of the manual.
+    is_for_developers: bool = False
+
+    @property
+    def path(self) -> Path:
+        return README if self.is_for_developers else PAGE
 
 
 PARTS = {
     "team": Part("A small team", company.small),
     "company": Part("A large company", company.large),
     "store": Part("Stored messages", store.measure),
-    "lists": Part("Long lists", lists.measure),
-    "tidying": Part("Tidying up", tidying.measure),
+    "lists": Part("Long lists", lists.measure, is_for_developers=True),
+    "tidying": Part("Tidying up", tidying.measure, is_for_developers=True),
     "years": Part("Ten years on a small machine", years.measure),
     "calls": Part("Calls", calls.measure, has_quick_form=False),
     "rates": Part("Posts and reads", peers.rates),
@@ -88,24 +94,26 @@ def main(arguments: list[str]) -> int:
     options = parse(arguments)
     if options.quick:
         QUICK_PAGE.parent.mkdir(exist_ok=True)
-        path = shutil.copyfile(PAGE, QUICK_PAGE)
+        QUICK_PAGE.write_text(f"{PAGE.read_text()}\n{README.read_text()}")
         source = "A smoke run. Do not quote its figures."
     else:
-        path = PAGE
         source = f"{origin.build(options.program, options.commit, options.profile)} {origin.machine(options.dir)}"
 
     failed = []
     for name in options.parts:
         say(f"{name} begins")
         begun = time.monotonic()
+        path = QUICK_PAGE if options.quick else PARTS[name].path
         try:
             renew(PARTS[name], options, path, source)
+            say(f"{name} wrote {path}")
         except Exception as error:  # noqa: BLE001 - No mistake of one part may cost the figures of the next.
             say(f"{name} failed: {error if isinstance(error, Failure) else traceback.format_exc()}")
             failed.append(name)
         say(f"{name} took {time.monotonic() - begun:.0f} s")
 
-    say(f"FAILED, and unchanged in {path}: {' '.join(failed)}" if failed else f"wrote {path}")
+    if failed:
+        say(f"FAILED, and unchanged: {' '.join(failed)}")
     return 1 if failed else 0
 
 

@@ -11,7 +11,7 @@ from .processes import output
 from .run import Failure, Run
 
 COSTS = {
-    "new_page": "opening the page in a new browser",
+    "new_page": "opening the web app in a new browser",
     "returning_page": "opening it again",
     "reconnection": "a reconnection",
     "delivery": "a delivery",
@@ -19,11 +19,11 @@ COSTS = {
 }
 # The row, and its phase, times and percentile in the report.
 TIMES = [
-    ("167 people a second open the page: p99", "arrival", "open the page", "p99_ms"),
-    ("the talk: to the last member, p50", "talk", "to the last member", "p50_ms"),
-    ("the same, p99", "talk", "to the last member", "p99_ms"),
+    ("opening the web app, 167 users a second, p99", "arrival", "open the page", "p99_ms"),
+    ("delivery to the last member, p50", "talk", "to the last member", "p50_ms"),
+    ("delivery to the last member, p99", "talk", "to the last member", "p99_ms"),
     ("a post to everybody", "talk", "to everybody", "max_ms"),
-    ("a gateway dies: until all follow again", "a gateway dies", "follow again", "max_ms"),
+    ("a gateway dies: until all have reconnected", "a gateway dies", "follow again", "max_ms"),
     ("the primary dies: the slowest post", "the primary dies", "post", "max_ms"),
 ]
 # This answer is a place in the queue of arrivals, and no fault.
@@ -36,7 +36,7 @@ def small(run: Run) -> str:
     talk = _phases(report)["talk"]
     rows = [
         *_usage(talk),
-        ["to the last member, p99", _time(talk, "to the last member", "p99_ms")],
+        ["delivery to the last member, p99", _time(talk, "to the last member", "p99_ms")],
         ["refused requests", _refused(report)],
     ]
     return table([f"{report['people']} people", "figure"], rows)
@@ -47,14 +47,14 @@ def large(run: Run) -> str:
     phases = _phases(report)
     rows = [
         *([title, _time(phases[phase], name, key)] for title, phase, name, key in TIMES),
-        ["all arrive at once: until all are in", duration(phases["rush"]["seconds"] * 1000)],
+        ["all arrive at once: until all are connected", duration(phases["rush"]["seconds"] * 1000)],
         ["posts meanwhile: p99", _time(phases["rush"], "post", "p99_ms")],
-        ["refused requests, which can be repeated", number(_refused(report))],
+        ["refused requests, which can be retried", number(_refused(report))],
         *_usage(phases["talk"]),
     ]
     costs = [[title, f"{number(report['costs'][name]['net_us'])} µs"] for name, title in COSTS.items()]
     head = [f"{report['people']:,} people", "figure"]
-    return f"{table(head, rows)}\n\n{table(['work', 'CPU time of all servers'], costs)}"
+    return f"{table(head, rows)}\n\n{table(['work', 'CPU time of all processes'], costs)}"
 
 
 def _bench(run: Run, people: int, *options: str) -> Any:
@@ -94,7 +94,5 @@ def _usage(talk: Any) -> list[list[str]]:
     for title, prefix in [("the busiest gateway", "gateway-"), ("the busiest data node", "node-")]:
         usages = [usage for name, usage in talk["processes"].items() if name.startswith(prefix)]
         rows.append((title, max(usages, key=lambda usage: usage["cores"])))
-    rows.append(("all five servers", talk["servers"]))
-    return [
-        [f"the talk: {title}", f"{number(one['cores'])} cores, up to {one['peak_mib']:,} MiB"] for title, one in rows
-    ]
+    rows.append(("all five processes", talk["servers"]))
+    return [[title, f"{number(one['cores'])} cores, up to {one['peak_mib']:,} MiB"] for title, one in rows]

@@ -12,8 +12,8 @@ PEERS = ROOT / "tools/benches/peers"
 COMPARE_SECONDS = 3600
 SYSTEMS = {
     "lockstep": "**Lockstep**",
-    "unkept": "**Lockstep**, no page kept",
-    "sockets": "**Lockstep**, 4 web sockets",
+    "unkept": "**Lockstep**, uncached",
+    "sockets": "**Lockstep**, 4 WebSockets",
     "etcd": "etcd",
     "postgres": "PostgreSQL",
 }
@@ -48,9 +48,9 @@ def rates(run: Run) -> str:
             rows.append(["" if place else title, system, spread([one["ops_per_s"] for one in ones]), *medians])
 
     index_cpu_s = median(one["index_cpu_s"] for one in figures if one["index_cpu_s"] is not None)
-    rows.append(["the search index, for a post", SYSTEMS["lockstep"], "", "", "", number(index_cpu_s)])
+    rows.append(["search indexing, per post", SYSTEMS["lockstep"], "", "", "", number(index_cpu_s)])
 
-    head = ["work", "system", "requests/s", "p50 ms", "p99 ms", "servers' CPU ms for a request"]
+    head = ["work", "system", "requests/s", "p50 ms", "p99 ms", "server CPU ms/request"]
     sizes = f"Each system begins with {channels:,} channels of 300 messages."
     return f"{table(head, rows)}\n\nMedians of {rounds} rounds of {window_ms / 1000:g} s. {sizes}"
 

@@ -21,17 +21,19 @@ class Command(TestCase):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.page = self.folder / "page.md"
         self.quick_page = self.folder / "quick.md"
+        self.readme = self.folder / "readme.md"
         self.page.write_text(OLD)
+        self.readme.write_text(OLD)
 
         parts = {
             "a": command.Part("A", lambda _: "| new |"),
             "b": command.Part("B", lambda _: output("false")),
             "c": command.Part("C", lambda _: "| new |"),
+            "developers": command.Part("A", lambda _: "| new |", is_for_developers=True),
             "folder": command.Part("A", lambda run: f"| {run.company_folder} |"),
         }
-        self.enterContext(
-            patch.multiple(command, ROOT=self.folder, PAGE=self.page, QUICK_PAGE=self.quick_page, PARTS=parts)
-        )
+        pages = {"PAGE": self.page, "README": self.readme, "QUICK_PAGE": self.quick_page}
+        self.enterContext(patch.multiple(command, ROOT=self.folder, PARTS=parts, **pages))
         self.enterContext(patch.multiple(origin, build=lambda *_: "Build.", machine=lambda _: "Machine."))
 
     def renew(self, *arguments: str) -> int:
@@ -40,6 +42,11 @@ class Command(TestCase):
     def test_a_part_rewrites_only_its_own_figures(self) -> None:
         self.assertEqual(self.renew("a"), 0)
         self.assertEqual(self.page.read_text(), OLD.replace("| a |\n\n*Old.*", NEW))
+
+    def test_a_part_for_developers_writes_into_the_readme(self) -> None:
+        self.assertEqual(self.renew("developers"), 0)
+        self.assertEqual(self.page.read_text(), OLD)
+        self.assertEqual(self.readme.read_text(), OLD.replace("| a |\n\n*Old.*", NEW))
 
     def test_a_failed_part_keeps_its_section_and_fails_the_command(self) -> None:
         self.assertEqual(self.renew("b", "c"), 1)
@@ -56,9 +63,9 @@ class Command(TestCase):
 
 
 class Parts(TestCase):
-    def test_the_manual_has_a_section_for_each_part(self) -> None:
+    def test_each_part_has_a_section_with_a_table(self) -> None:
         for part in command.PARTS.values():
-            page.locate(command.PAGE.read_text(), part.heading)
+            page.locate(part.path.read_text(), part.heading)
 
     def test_the_origin_of_a_foreign_program_is_not_guessed(self) -> None:
         with self.assertRaisesRegex(Failure, "--commit"):

@@ -114,7 +114,7 @@ def measure(run: Run) -> str:
             new = json.loads(first.command("import", "slack", export, "--json"))["new"]
         if new != messages:
             raise Failure(f"the import has stored {new} of {messages} messages")
-        with team.chore("the rest of the search index"):
+        with team.chore("finishing the search index"):
             first.wait_for_index()
 
         _copy_out(team, first)
