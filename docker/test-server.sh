@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the commands for one server in docs/run/containers.md. Only their names and ports differ from the page.
+# Runs the commands for one server in docs/start/containers.md. Only their names and ports differ from the page.
 # It needs an engine, curl and openssl. It publishes only on loopback, and removes what it creates.
 #
 # docker/test-server.sh IMAGE
@@ -7,7 +7,7 @@ set -Eeuo pipefail
 cd "$(dirname "$0")/.."
 source .ci/steps.sh
 
-page=docs/run/containers.md image="$1" name="lockstep-server-$$" host=chat.example.com
+page=docs/start/containers.md image="$1" name="lockstep-server-$$" host=chat.example.com
 # Below the ports that the kernel gives to outgoing connections.
 port=$((20000 + $$ % 10000))
 url="http://127.0.0.1:$port" client='' over_tls=()
@@ -80,6 +80,9 @@ first_admin() {
 replacement() {
   local before
   before="$(identity)"
+  eval "$(own '### Upgrade the server' 'docker exec chat')"
+  eval "$(own '### Upgrade the server' 'docker cp' | sed "s| chat:| $name:|; s| \.$| $scratch|")"
+  [[ -s "$scratch/before-upgrade.backup" ]]
   interrupt
   docker build --quiet --tag "$name" - <<<"FROM $image"$'\nLABEL newer=yes'
   image="$name"
@@ -90,7 +93,7 @@ replacement() {
   [[ "$(identity)" != "${before% *} "* && "$(identity)" != *" ${before#* }" ]]
   has_the_message
   # A test has no terminal, so it confirms with the flag.
-  eval "$(own '### Upgrade the server' 'docker exec' | sed 's/ -it / /') --yes"
+  eval "$(own '### Upgrade the server' 'docker exec -it' | sed 's/ -it / /') --yes"
   if grep '/invite#' "$scratch/log"; then false; fi
 }
 
@@ -112,8 +115,12 @@ host_name() {
   chmod 644 "$scratch/tls/key.pem"
   command="$(own '### With a host name' 'docker run' | sed -E 's/--publish [0-9]+:/--publish 127.0.0.1::/g')"
 
+  # The page's network needs Docker 27, so the test checks only that the command uses it.
+  [[ "$(own '### With a host name' 'docker network')" == 'docker network create --ipv6 chat-network' ]]
+  [[ "$command" == *" --network chat-network "* ]]
+
   for network in "$name-1" "$name-2"; do
-    eval "${command/docker run/docker run --network $network --volume $scratch/tls:/tls:ro}" \
+    eval "${command/--network chat-network/--network $network --volume $scratch/tls:/tls:ro}" \
       --certificate /tls/chain.pem --key /tls/key.pem
     url="https://$host"
     over_tls=(--cacert "$scratch/tls/chain.pem" --connect-to "::$(docker port "$name" 443/tcp)")

@@ -92,7 +92,7 @@ install_archive() {
 
   next='"lockstep serve" starts a server.'
   if [ -e "$prefix/bin/lockstep" ]; then
-    next="A running server keeps its old program. To upgrade it, see $prefix/share/doc/lockstep/docs/run/upgrade.md"
+    next="A running server keeps its old program. To upgrade it, see $prefix/share/doc/lockstep/docs/operate/upgrade.md"
   fi
 
   # On some systems, share/man is a link.

@@ -176,7 +176,7 @@ the_real_archive_is_installed() {
 
   run <"$served/install.sh"
   "$prefix/bin/lockstep" --version
-  [[ -s "$prefix/share/doc/lockstep/docs/run/upgrade.md" ]]
+  [[ -s "$prefix/share/doc/lockstep/docs/operate/upgrade.md" ]]
 }
 
 mkdir "$served"

@@ -185,7 +185,7 @@ impl Cluster {
         String::from_utf8_lossy(&try_docker(&asked).stdout).trim().to_owned()
     }
 
-    /// Adds a data node as docs/run/containers.md describes: one file, one command.
+    /// Adds a data node as docs/start/containers.md describes: one file, one command.
     pub fn add_node(&self, id: u32) {
         let config = self.compose_folder().join("config");
         let third = std::fs::read_to_string(config.join("node-3.toml")).expect("it is there");

@@ -14,7 +14,7 @@ fn is_exposed(cluster: &Cluster) -> bool {
 
 /// Runs the part of the command that runs in the gateway's container, also with a gateway's settings.
 fn close_as_the_manual_says(cluster: &Cluster) -> Ended {
-    let (_, rest) = include_str!("../../../docs/run/containers.md").split_once("sh -c '").expect("the command");
+    let (_, rest) = include_str!("../../../docs/start/containers.md").split_once("sh -c '").expect("the command");
     let (script, _) = rest.split_once('\'').expect("its end");
 
     let mut shell = Command::new("/bin/sh");
