@@ -2,6 +2,7 @@
 
 import { language, t } from "../lib/language.js";
 import { signal as state } from "../lib/signal.js";
+import { backOff, isWorthWaiting, newKey, sendWithRetries } from "./retry.js";
 /** @import { KnownPath, ResponseOf } from "./routes.js" */
 /** @import { Problem } from "./types.js" */
 
@@ -22,8 +23,6 @@ import { signal as state } from "../lib/signal.js";
 /** @typedef {(method: string, path: string, options: Options) => Promise<Answer> | undefined} Carrier */
 
 export const ANSWER_MS = 20_000;
-const PAUSE_MIN_MS = 500;
-const PAUSE_MAX_MS = 10_000;
 const WRITE_ATTEMPTS = 4;
 
 /** The store fills this in. `carrier` returns nothing for a request that it leaves to HTTP. */
@@ -85,15 +84,6 @@ export const sentence = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 
 /** The sentence for anything that was thrown. @param {unknown} error */
 export const reasonOf = (error) => (error instanceof Error ? error.message : String(error));
-
-/** An idempotency key: a UUID of version 7. `crypto.randomUUID` is missing on plain HTTP. */
-export function newKey() {
-  const bytes = crypto.getRandomValues(new Uint8Array(10));
-  bytes[0] = (bytes[0] & 0x0f) | 0x70;
-  bytes[2] = (bytes[2] & 0x3f) | 0x80;
-  const random = Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
-  return (Date.now().toString(16).padStart(12, "0") + random).replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
-}
 
 /** @param {string} key @returns {`/v1/channels/${string}`} */
 export const channelApi = (key) => `/v1/channels/${encodeURIComponent(key)}`;
@@ -210,31 +200,11 @@ export async function askAnyPath(method, path, options = {}) {
 /** `askAnyPath` for a path that the type check knows. @type {Ask} */
 export const ask = askAnyPath;
 
-/** Whether the same request may succeed later. An unfinished upgrade can take days. @param {Answer} answer */
-export const isPassing = ({ status, body }) =>
-  (status >= 500 || status === 408 || status === 429) && !["upgrade_unfinished", "write_failed"].includes(body?.code);
-
-/** @param {number} failures @param {Answer | null} [answer] */
-export const pauseAfter = (failures, answer) =>
-  answer?.retryAfter ? answer.retryAfter * 1000 : Math.min(PAUSE_MAX_MS, PAUSE_MIN_MS * 2 ** (failures - 1));
-
-/** @type {Set<() => void>} */
-const pausing = new Set();
-
-/** Waits, but only until the connection is back. @param {number} ms @returns {Promise<void>} */
-export function pause(ms) {
-  return new Promise((resolve) => {
-    const end = () => {
-      clearTimeout(timer);
-      pausing.delete(end);
-      resolve();
-    };
-    const timer = setTimeout(end, ms);
-    pausing.add(end);
-  });
+/** @param {Answer | null} answer */
+export function bodyOrThrow(answer) {
+  if (answer && answer.status < 400) return answer.body;
+  throw new ApiError(answer);
 }
-
-export const endPauses = () => [...pausing].forEach((end) => end());
 
 /**
  * Reads, and tries again while the cluster is unavailable, until `signal` aborts. A refusal throws an `ApiError`.
@@ -244,13 +214,13 @@ export const endPauses = () => [...pausing].forEach((end) => end());
  * @returns {Promise<ResponseOf<"GET", Path>>}
  */
 export async function get(path, { signal } = {}) {
-  for (let failures = 1;; failures += 1) {
-    const answer = await askAnyPath("GET", path, { signal }).catch(() => null);
-    signal?.throwIfAborted();
-    if (answer && answer.status < 400) return answer.body;
-    if (answer && !isPassing(answer)) throw new ApiError(answer);
-    await pause(pauseAfter(failures, answer));
-  }
+  return bodyOrThrow(
+    await sendWithRetries(async () => {
+      const answer = await askAnyPath("GET", path, { signal }).catch(() => null);
+      signal?.throwIfAborted();
+      return answer;
+    }),
+  );
 }
 
 /**
@@ -259,24 +229,22 @@ export async function get(path, { signal } = {}) {
  */
 export const getOrNull = (path) => get(path).catch(() => null);
 
-/** `request` with the caller's key. @param {string} method @param {string} path @param {Options} options gets each new key */
-export async function insist(method, path, options, attempts = WRITE_ATTEMPTS) {
-  for (let failures = 1;; failures += 1) {
-    const answer = await askAnyPath(method, path, { ...options }).catch(() => null);
-    if (answer && answer.status < 400) return answer.body;
-    // An aborted request never took effect, and its key is used up.
-    const isAborted = answer?.body?.code === "aborted";
-    const isFinal = answer && !isAborted && (answer.status === 429 || !isPassing(answer));
-    if (isAborted) options.key = newKey();
-    if (isFinal || failures === attempts) throw new ApiError(answer);
-    await pause(pauseAfter(failures));
-  }
-}
-
 /**
- * Writes with an idempotency key, and repeats the request a few times with the same key. It throws an `ApiError`.
- * @type {<Method extends string, Path extends string>(
- *   method: Method, path: KnownPath<Method, Path>, body?: unknown, attempts?: number
- * ) => Promise<ResponseOf<Method, Path>>}
+ * Writes with an idempotency key, and retries a few times. It throws an `ApiError`.
+ * `retries.key` is updated, so that a caller can continue with it later.
+ * @template {string} Method
+ * @template {string} Path
+ * @param {Method} method
+ * @param {KnownPath<Method, Path>} path
+ * @param {unknown} [body]
+ * @param {{ key?: string, attempts?: number }} [retries]
+ * @returns {Promise<ResponseOf<Method, Path>>}
  */
-export const request = (method, path, body, attempts) => insist(method, path, { key: newKey(), body }, attempts);
+export async function request(method, path, body, retries = {}) {
+  const { key = newKey(), attempts = WRITE_ATTEMPTS } = retries;
+  // The user is waiting, so `Retry-After` does not lengthen the delay.
+  const options = { key, attempts, shouldRetry: isWorthWaiting, wait: (/** @type {number} */ count) => backOff(count) };
+  const answer = await sendWithRetries((key) => askAnyPath(method, path, { key, body }).catch(() => null), options);
+  retries.key = options.key;
+  return bodyOrThrow(answer);
+}

@@ -2,8 +2,9 @@
 // position. Some proxies do not pass on web sockets: then the events come as a stream, and requests go over HTTP.
 
 import { t } from "../lib/language.js";
-import { ANSWER_MS, askOverHttp, endPauses, isPassing, machine, repeatRequests, withQuery } from "./client.js";
+import { ANSWER_MS, askOverHttp, machine, repeatRequests, withQuery } from "./client.js";
 import { Pacer } from "./pacer.js";
+import { endPauses, isTransient } from "./retry.js";
 import { Silence } from "./silence.js";
 /** @import { Answer, Options } from "./client.js" */
 /** @import { Event } from "./types.js" */
@@ -255,7 +256,7 @@ export class Socket {
     }
     // Nothing may overtake the messages that wait.
     this.#pacer.flush();
-    if (news.type === "answer" && !news.n && isPassing(news)) this.#on.untold();
+    if (news.type === "answer" && !news.n && isTransient(news)) this.#on.untold();
     else if (news.type === "answer") this.#asked.get(news.n)?.({ body: {}, ...news, retryAfter: news.retry_after });
     else if (news.type === "hello") this.#greet(news);
     else if (news.type === "signed_out") this.#on.signedOut();

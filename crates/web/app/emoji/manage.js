@@ -1,6 +1,7 @@
 // The dialogs that add and remove the team's emoji.
 
-import { pause, reasonOf, request } from "../api/client.js";
+import { reasonOf, request } from "../api/client.js";
+import { pause } from "../api/retry.js";
 import { h } from "../lib/dom.js";
 import { plural, rich, showNumber, t } from "../lib/language.js";
 import { signal } from "../lib/signal.js";

@@ -1,6 +1,7 @@
 // Subscribes this browser to pushes, and ends that.
 
-import { get, pause, reasonOf, request } from "../api/client.js";
+import { get, reasonOf, request } from "../api/client.js";
+import { pause } from "../api/retry.js";
 import { t } from "../lib/language.js";
 import { signal } from "../lib/signal.js";
 import { kept } from "../store/keep.js";

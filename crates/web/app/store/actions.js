@@ -94,7 +94,7 @@ export async function toggleReaction(message, name) {
 export function editMessage({ id }, body) {
   const write = async () => {
     try {
-      await request("PATCH", `/v1/messages/${id}`, body, EDIT_ATTEMPTS);
+      await request("PATCH", `/v1/messages/${id}`, body, { attempts: EDIT_ATTEMPTS });
     } catch (error) {
       // A request without an answer may have taken effect.
       reread(id);

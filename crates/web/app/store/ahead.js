@@ -3,7 +3,8 @@
 // Each costs one request, which is never repeated. It marks nothing as seen, and the snapshot leaves it out.
 // The timeline then follows the events like any other, so it also ends with the user's access.
 
-import { ApiError, askAnyPath, channelApi, isPassing } from "../api/client.js";
+import { askAnyPath, bodyOrThrow, channelApi } from "../api/client.js";
+import { isTransient } from "../api/retry.js";
 import { effect, untracked } from "../lib/signal.js";
 import { connection } from "./connection.js";
 import { isCounted, newItems } from "./inbox.js";
@@ -36,10 +37,8 @@ const mayFetch = () => connection.peek().state === "live" && Date.now() - busyAt
 /** Like `get`, without its retries. @param {string} path */
 async function getOnce(path) {
   const answer = await askAnyPath("GET", path).catch(() => null);
-  if (answer && answer.status < 400) return answer.body;
-
-  if (!answer || isPassing(answer)) busyAt = Date.now();
-  throw new ApiError(answer);
+  if (isTransient(answer)) busyAt = Date.now();
+  return bodyOrThrow(answer);
 }
 
 /** @param {Timeline} timeline */

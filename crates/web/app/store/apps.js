@@ -1,6 +1,7 @@
 // The team's apps, and their messages that only this user sees. The list of apps loads at its first use.
 
-import { ApiError, ask, isPassing } from "../api/client.js";
+import { ApiError, ask } from "../api/client.js";
+import { isTransient } from "../api/retry.js";
 import { t } from "../lib/language.js";
 import { signal } from "../lib/signal.js";
 import { session } from "./session.js";
@@ -28,7 +29,7 @@ let isUsed = false;
 async function read() {
   const answer = await ask("GET", "/v1/commands").catch(() => null);
   loading = null;
-  if (!answer || isPassing(answer)) return false;
+  if (!answer || isTransient(answer)) return false;
   const next = answer.body.apps ?? [];
   if (JSON.stringify(next) !== JSON.stringify(apps.peek())) apps.value = next;
   return true;

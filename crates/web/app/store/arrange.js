@@ -1,6 +1,7 @@
 // Stores the user's changes of the sidebar. They show at once, and are applied again if another device was quicker.
 
-import { isPassing, pause, pauseAfter, reasonOf, request } from "../api/client.js";
+import { reasonOf, request } from "../api/client.js";
+import { backOff, isTransient } from "../api/retry.js";
 import { coalesced } from "./batch.js";
 import { isJoined } from "./joined.js";
 import { patched } from "./layout.js";
@@ -29,8 +30,8 @@ async function write(changes) {
     } catch (thrown) {
       const error = Object(thrown);
       const isOutdated = error.code === "changed_meanwhile";
-      if (!isOutdated && error.status && !isPassing(error)) throw error;
-      if (!isOutdated || failures > 1) await pause(pauseAfter(failures));
+      if (!isOutdated && !isTransient(error)) throw error;
+      if (!isOutdated || failures > 1) await backOff(failures);
       await loadSections();
     }
   }

@@ -1,15 +1,16 @@
 // Creates a reminder or a scheduled message only once, also if the user repeats it after a lost answer and a reload.
 
-import { insist, isPassing, newKey } from "../api/client.js";
+import { request } from "../api/client.js";
+import { isTransient, KEY_AGE_MAX_MS, newKey } from "../api/retry.js";
 import { read, write } from "./keep.js";
-import { AGE_MAX_MS } from "./queue.js";
 import { me } from "./session.js";
+/** @import { KnownPath } from "../api/routes.js" */
 
 /** @typedef {{ id: string, key: string, at: number }} Creation */
 
 /** Those without an answer, while the cluster knows their keys. */
 const unanswered = () =>
-  read(`creations:${me()}`, /** @type {Creation[]} */ ([])).filter(({ at }) => Date.now() - at < AGE_MAX_MS);
+  read(`creations:${me()}`, /** @type {Creation[]} */ ([])).filter(({ at }) => Date.now() - at < KEY_AGE_MAX_MS);
 
 /** @param {string} id @param {Creation} [creation] none removes it */
 function keep(id, creation) {
@@ -22,17 +23,17 @@ const digestOf = (text) => [...text].reduce((sum, sign) => Math.imul(sum, 31) + 
 
 /**
  * A POST that adds something each time. If the user repeats it for lack of an answer, it keeps its key.
- * @param {string} path @param {unknown} body
+ * @template {string} Path
+ * @param {KnownPath<"POST", Path>} path @param {unknown} body
  */
 export async function create(path, body) {
   const id = String(digestOf(JSON.stringify([path, body])));
   const kept = unanswered().find((one) => one.id === id) ?? { id, key: newKey(), at: Date.now() };
   keep(id, kept);
 
-  const options = { key: kept.key, body };
-  await insist("POST", path, options).catch((error) => {
-    if (error.status && !isPassing(error)) keep(id);
-    else keep(id, { ...kept, key: options.key });
+  const options = { key: kept.key };
+  await request("POST", path, body, options).catch((error) => {
+    keep(id, isTransient(error) ? { ...kept, key: options.key } : undefined);
     throw error;
   });
   keep(id);

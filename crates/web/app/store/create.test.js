@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Gateway, settle } from "../../tools/gateway.js";
 import { storage } from "../../tools/storage.js";
-import { endPauses } from "../api/client.js";
+import { endPauses } from "../api/retry.js";
 import { create } from "./create.js";
 
 test("a creation that the user repeats after lost answers and a reload takes effect once", async () => {

@@ -1,7 +1,8 @@
 // The user's new items. The cluster lists them, and this browser hides those that it has seen since.
 // All counts come from this one list. An open cluster has no inbox.
 
-import { channelApi, getOrNull, pause, reasonOf, request, withQuery } from "../api/client.js";
+import { channelApi, getOrNull, reasonOf, request, withQuery } from "../api/client.js";
+import { pause } from "../api/retry.js";
 import { t } from "../lib/language.js";
 import { computed, signal } from "../lib/signal.js";
 import { coalesced } from "./batch.js";

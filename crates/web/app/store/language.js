@@ -24,7 +24,10 @@ function keep(choice) {
 
 /** After a failure, the next visit tries again. @param {string | null} choice */
 const send = (choice) =>
-  request("PATCH", "/v1/me/notifications", { language: choice }, 1).then(() => write(UNSENT, undefined), () => {});
+  request("PATCH", "/v1/me/notifications", { language: choice }, { attempts: 1 }).then(
+    () => write(UNSENT, undefined),
+    () => {},
+  );
 
 /** Returns false if the page cannot change, because the browser keeps nothing. @param {string | null} choice */
 export async function chooseLanguage(choice) {

@@ -3,17 +3,8 @@
 //
 // An entry waits for its uploads, then fixes its body, and then posts. It holds up its conversation until it has failed.
 
-import {
-  ask,
-  askOverHttp,
-  exactChannelApi,
-  explain,
-  isPassing,
-  newKey,
-  pause,
-  pauseAfter,
-  sentence,
-} from "../api/client.js";
+import { ask, askOverHttp, exactChannelApi, explain, sentence } from "../api/client.js";
+import { backOff, KEY_AGE_MAX_MS, keyAfter, newKey, retryKey, staysQueued } from "../api/retry.js";
 import { t } from "../lib/language.js";
 import { signal } from "../lib/signal.js";
 import { typedNames } from "../text/typed-names.js";
@@ -48,8 +39,6 @@ const NAME = "outbox";
 /** The ids of the last discarded entries. A tab that has slept cannot tell them from entries that a race of writes has lost. */
 const DISCARDED = "discarded";
 const DISCARDED_MAX = 100;
-/** The cluster keeps keys for 24 hours. */
-const AGE_MAX_MS = 20 * 3_600_000;
 const WAITING_AFTER_MS = 1_000;
 const STOP_AFTER_MS = 10_000;
 /** A tab hears of another tab's write within this time. */
@@ -168,7 +157,7 @@ export function send(post, onStored) {
 }
 
 /** @param {Entry} entry */
-const isTooOld = ({ at, triedAt = at }) => triedAt !== null && Date.now() - triedAt > AGE_MAX_MS;
+const isTooOld = ({ at, triedAt = at }) => triedAt !== null && Date.now() - triedAt > KEY_AGE_MAX_MS;
 
 /** The key stays, so a message that is already stored is not doubled. @param {Entry} entry */
 export function tryAgain(entry) {
@@ -238,10 +227,6 @@ async function resolve(id) {
   change(id, error ? { state: "failed", reason: error } : { text, unknown, hasNames: false });
 }
 
-/** Several tabs may send one entry, so all must come to the same next key. @param {string} key */
-export const keyAfter = (key) =>
-  key.replace(/.{8}$/, (end) => ((parseInt(end, 16) + 1) >>> 0).toString(16).padStart(8, "0"));
-
 /** @param {Entry} entry */
 const isPosting = ({ state }) => state === "sending" || state === "waiting";
 
@@ -275,16 +260,16 @@ async function deliver(id) {
     const answer = await ask("POST", `${exactChannelApi(channel)}/messages`, { key, body }).catch(() => null);
     if (answer && answer.status < 300 && answer.body.message) return stored(id, answer.body.message, answer.copies);
     if (answer?.body.code === "file_not_found" && entry.attached?.some(isExpired)) return uploadAgain(entry);
-    if (answer?.body.code === "aborted") {
-      // It never took effect, and never will under this key.
-      change(id, { key: keyAfter(key) });
+    const nextKey = retryKey(key, answer);
+    if (nextKey !== key) {
+      change(id, { key: nextKey });
       if (failures === 1) continue;
-    } else if (answer && answer.status >= 400 && answer.status !== 401 && !isPassing(answer)) {
+    } else if (answer && answer.status >= 400 && !staysQueued(answer)) {
       const reason = REASONS[answer.body.code ?? ""] ?? sentence(explain(answer.body) ?? t("The server refused it."));
       return change(id, { state: "failed", reason });
     }
     wait(id);
-    await pause(pauseAfter(failures, answer));
+    await backOff(failures, answer);
   }
 }
 

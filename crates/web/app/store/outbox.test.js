@@ -1,7 +1,7 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { Gateway, settle } from "../../tools/gateway.js";
-import { endPauses } from "../api/client.js";
+import { endPauses } from "../api/retry.js";
 import { hearEvent } from "./events.js";
 import { setJoined } from "./joined.js";
 import { read, write } from "./keep.js";

@@ -3,7 +3,7 @@
 // A move back is sent until it is confirmed. A move forward is dropped where it could undo another device's move.
 // Tabs show each other's moves, and the tab that has made one sends it. No clock decides which position is true.
 
-import { isPassing, pauseAfter } from "../api/client.js";
+import { backoffMs, staysQueued } from "../api/retry.js";
 /** @import { Answer } from "../api/client.js" */
 
 /** "" stands for no position, and for no revision. @typedef {{ read: string, revision: string }} Stored */
@@ -156,7 +156,7 @@ export class Positions {
     this.#requests -= 1;
 
     this.#failures = failure === undefined ? 0 : this.#failures + 1;
-    this.#sendAfter(this.#failures ? Math.max(SEND_AFTER_MS, pauseAfter(this.#failures, failure)) : PAUSE_MS);
+    this.#sendAfter(this.#failures ? Math.max(SEND_AFTER_MS, backoffMs(this.#failures, failure)) : PAUSE_MS);
   }
 
   /**
@@ -165,7 +165,7 @@ export class Positions {
    */
   #answered(sent, answer) {
     this.followTabs();
-    const hasFailed = !answer || isPassing(answer) || answer.status === 401 || answer.body?.code === "aborted";
+    const hasFailed = staysQueued(answer);
     /** @type {(Told & { channel: string })[] | undefined} */
     const positions = answer?.body?.positions;
 

@@ -7,7 +7,8 @@
 //
 // Messages have the outbox. An action on an alert never waits: a late one would silence an alert that rings again.
 
-import { ApiError, askAnyPath, isPassing, newKey, pause, pauseAfter } from "../api/client.js";
+import { ApiError, askAnyPath } from "../api/client.js";
+import { backOff, KEY_AGE_MAX_MS, newKey, retryKey, staysQueued } from "../api/retry.js";
 import { t } from "../lib/language.js";
 import { isCut } from "../lib/network.js";
 import { holdPage } from "../lib/reload.js";
@@ -17,8 +18,6 @@ import { notify } from "./notice.js";
 import { confirmed, me } from "./session.js";
 /** @import { Answer } from "../api/client.js" */
 
-/** The cluster keeps a key for 24 hours. An older action could also undo what the user has done elsewhere since. */
-export const AGE_MAX_MS = 20 * 3_600_000;
 /** Release 5 kept one list for each of these kinds, under the plural of its name. */
 const OLD_KINDS = ["reaction", "vote", "deletion"];
 
@@ -105,16 +104,15 @@ async function send(entry) {
   const { action, kind, name, key, isKept } = entry;
   // Another tab has sent or replaced it.
   if (isKept && storedUnder(name)?.key !== action.key) return void finish(entry, {});
-  if (Date.now() - action.at >= AGE_MAX_MS) return void finish(entry, { reason: t("It has waited too long.") });
+  // Such an old action could also undo what the user has done elsewhere since.
+  if (Date.now() - action.at >= KEY_AGE_MAX_MS) return void finish(entry, { reason: t("It has waited too long.") });
 
   const [method, path, body] = kind.request(action.fields);
   const answer = await askAnyPath(method, path, { key, body }).catch(() => null);
-  if (!answer) return answer;
-
-  // An aborted request never took effect, and its key is used up.
-  if (answer.body.code === "aborted") entry.key = newKey();
-  else if (answer.status < 400) finish(entry, { body: answer.body });
-  else if (answer.status !== 401 && !isPassing(answer)) finish(entry, { reason: new ApiError(answer).message });
+  entry.key = retryKey(key, answer);
+  if (answer && !staysQueued(answer)) {
+    finish(entry, answer.status < 400 ? { body: answer.body } : { reason: new ApiError(answer).message });
+  }
   return answer;
 }
 
@@ -130,7 +128,7 @@ async function run() {
     if (!failures) continue;
 
     askToPersist();
-    await pause(pauseAfter(failures, answer || null));
+    await backOff(failures, answer || null);
   }
   isRunning = false;
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Gateway, settle } from "../../tools/gateway.js";
 import { storage } from "../../tools/storage.js";
-import { endPauses } from "../api/client.js";
+import { endPauses } from "../api/retry.js";
 import { notice } from "./notice.js";
 
 const STORED = { status: 200, body: {} };

@@ -1,6 +1,7 @@
 // The user of this page, and the team.
 
-import { askOverHttp, fetchHere, getOrNull, link, machine, pause, pauseAfter, untilRepeat } from "../api/client.js";
+import { askOverHttp, fetchHere, getOrNull, link, machine, untilRepeat } from "../api/client.js";
+import { backoffMs, pause } from "../api/retry.js";
 import { t } from "../lib/language.js";
 import { isCut } from "../lib/network.js";
 import { signal } from "../lib/signal.js";
@@ -114,7 +115,7 @@ export async function loadSession() {
       if (next.user) confirm();
       return;
     }
-    await pause(Math.min(pauseAfter(failures), 2_000));
+    await pause(Math.min(backoffMs(failures), 2_000));
   }
 }
 

@@ -1,6 +1,7 @@
 // Connects the drafts of this browser with the cluster's. Only a closed cluster keeps drafts.
 
-import { ApiError, ask, channelApi, isPassing, newKey } from "../api/client.js";
+import { ApiError, ask, channelApi } from "../api/client.js";
+import { isTransient, newKey } from "../api/retry.js";
 import { coalesced } from "./batch.js";
 import { readList } from "./changes.js";
 import { connection } from "./connection.js";
@@ -30,7 +31,7 @@ async function save({ channel, thread }, text, revision) {
   const answer = await ask("PUT", `${channelApi(channel)}/draft`, { key: newKey(), body });
   if (answer.status < 300) return { revision: answer.body.revision ?? null };
   if (answer.body.code === "changed_meanwhile") return "conflict";
-  if (isPassing(answer) || answer.body.code === "aborted") throw new ApiError(answer);
+  if (isTransient(answer)) throw new ApiError(answer);
   // The draft stays on this device.
   return "refused";
 }

@@ -1,6 +1,7 @@
 // Brings the store to life: from the snapshot at once, and then from the server.
 
-import { endPauses, link } from "../api/client.js";
+import { link } from "../api/client.js";
+import { endPauses } from "../api/retry.js";
 import { Socket } from "../api/socket.js";
 import { guarded } from "../lib/dom.js";
 import { isCut } from "../lib/network.js";

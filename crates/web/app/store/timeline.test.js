@@ -4,7 +4,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { Gateway, settle } from "../../tools/gateway.js";
 import { eachSeed, randomOf } from "../../tools/seeds.js";
-import { endPauses } from "../api/client.js";
+import { endPauses } from "../api/retry.js";
 import { hearEvent, hearReset } from "./events.js";
 import { countMessages, peekMessage } from "./messages.js";
 import { outbox, pendingIn, send } from "./outbox.js";

@@ -32,7 +32,7 @@ function Row({ one: { id, name, added_at }, reload }) {
   const test = async () => {
     setResult({ text: t("Sending…"), isBad: false });
     /** @type {PushTest} */
-    const { sent, step, cause } = await request("POST", `/v1/me/devices/${id}/test`, undefined, 1)
+    const { sent, step, cause } = await request("POST", `/v1/me/devices/${id}/test`, undefined, { attempts: 1 })
       .catch((error) => ({ sent: false, cause: reasonOf(error) }));
     setResult({ text: sent ? SENT : `${STEPS[step ?? ""] ?? ""} ${cause}`, isBad: !sent });
     if (!sent && isHere) await subscribe();

@@ -42,7 +42,7 @@ function sourceLines(entry, reload) {
   );
   if (source !== "ldap") return facts;
   const send = async () => {
-    await request("POST", "/v1/team/directory/sync", undefined, 1).finally(reload);
+    await request("POST", "/v1/team/directory/sync", undefined, { attempts: 1 }).finally(reload);
     toast(t("The team follows the directory."));
   };
   const failure = problem && h(ErrorNote, null, t("The last sync has failed: {problem}", { problem }));

@@ -26,7 +26,7 @@ async function probe(server, way) {
     const channel = peer.createDataChannel("", { negotiated: true, id: 0 });
     const offer = await peer.createOffer();
     /** @type {TestAnswer} */
-    const found = await request("POST", "/v1/calls/test", { server, offer: offer.sdp }, 1);
+    const found = await request("POST", "/v1/calls/test", { server, offer: offer.sdp }, { attempts: 1 });
 
     try {
       if (way === "turn") peer.setConfiguration({ ...peer.getConfiguration(), iceServers: found.ice_servers });

@@ -1,6 +1,7 @@
 // Test writes: one message a second, and a bar for the duration of each.
 
-import { ApiError, ask, isPassing, newKey } from "../../api/client.js";
+import { ApiError, ask } from "../../api/client.js";
+import { isTransient, newKey, sendWithRetries } from "../../api/retry.js";
 import { h } from "../../lib/dom.js";
 import { plural, showNumber, t } from "../../lib/language.js";
 import { signal } from "../../lib/signal.js";
@@ -55,21 +56,31 @@ export class TestWrites {
     const begun = performance.now();
     const body = { text: t("Test write at {time}", { time: new Date().toISOString() }) };
     this.all.value = [...this.all.peek(), { ms: 0, isDone: false }];
-    for (let key = newKey(), isCreated = false; !signal.aborted; await sleep(RETRY_MS)) {
-      const answer = await ask("POST", `${CHANNEL}/messages`, { key, body }).catch(() => null);
-      if (signal.aborted) return;
+    const post = async (/** @type {string} */ key) => {
+      const answer = signal.aborted ? null : await ask("POST", `${CHANNEL}/messages`, { key, body }).catch(() => null);
+      if (signal.aborted) return null;
       const isDone = answer !== null && answer.status < 300;
       this.all.value = this.all.peek().with(index, { ms: performance.now() - begun, copies: answer?.copies, isDone });
-      if (isDone) return;
-      if (answer?.body.code === "aborted") key = newKey();
-      else if (answer?.body.code === "channel_not_found" && !isCreated) {
-        isCreated = true;
-        await ask("PUT", CHANNEL, { key: newKey() }).catch(() => null);
-      } else if (answer && !isPassing(answer)) {
-        this.refusal.value = new ApiError(answer).message;
-        return this.close();
-      }
+      return answer;
+    };
+    // A short, fixed delay keeps the back-off out of the measured duration.
+    /** @type {Parameters<typeof sendWithRetries>[1]} */
+    const retries = {
+      key: newKey(),
+      shouldRetry: (one) => !signal.aborted && isTransient(one),
+      wait: () => sleep(RETRY_MS),
+    };
+
+    let answer = await sendWithRetries(post, retries);
+    if (answer?.body.code === "channel_not_found") {
+      await ask("PUT", CHANNEL, { key: newKey() }).catch(() => null);
+      await sleep(RETRY_MS);
+      answer = await sendWithRetries(post, retries);
     }
+    if (!answer || answer.status < 300) return;
+
+    this.refusal.value = new ApiError(answer).message;
+    this.close();
   }
 }
 

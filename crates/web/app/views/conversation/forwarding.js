@@ -3,7 +3,8 @@
 // The cluster refuses the post if the source no longer has the text that the user saw.
 // It does not check the source's files, or whether it still grows, so the page reads it first.
 
-import { ApiError, ask, exactChannelApi, newKey } from "../../api/client.js";
+import { ApiError, ask, exactChannelApi } from "../../api/client.js";
+import { newKey, retryKey } from "../../api/retry.js";
 import { t } from "../../lib/language.js";
 import { join, openConversation } from "../../store/joined.js";
 import { isGrowing } from "../../store/streams.js";
@@ -71,7 +72,7 @@ export async function postForward(message, target, comment, tries) {
 
   const body = { text: text || NO_COMMENT, forward: message.id, forward_text: message.text, files };
   const answer = await ask("POST", `${exactChannelApi(channel)}/messages`, { key, body }).catch(() => null);
-  if (answer?.body.code === "aborted") keys.delete(identity);
+  keys.set(identity, retryKey(key, answer));
   // Copies without a message expire.
   if (answer?.body.code === "file_not_found") copies.clear();
   if (answer?.body.code === "source_changed") await requireUnchanged(message, tries);

@@ -1,6 +1,7 @@
 // Lets the gateway copy the files of a forward. Each copy keeps its idempotency key, so a further try doubles nothing.
 
-import { ApiError, ask, newKey } from "../../api/client.js";
+import { ApiError, ask } from "../../api/client.js";
+import { newKey, retryKey } from "../../api/retry.js";
 import { t } from "../../lib/language.js";
 import { contentPath } from "./describe.js";
 /** @import { Attached } from "./describe.js" */
@@ -30,7 +31,7 @@ export async function copyFiles(files, channel, { copies, signal, onFile }) {
     const options = { key: copy.key, body: { channel }, signal, timeoutMs: COPY_MS };
     const answer = await ask("POST", `${contentPath(id)}/copies`, options).catch(() => null);
     signal.throwIfAborted();
-    if (answer?.body.code === "aborted") copy.key = newKey();
+    copy.key = retryKey(copy.key, answer);
     if (answer?.status !== 201) {
       const reason = new ApiError(answer).message;
       throw new Error(t("Nothing was forwarded, because {name} could not be copied. {reason}", { name, reason }));

@@ -1,6 +1,6 @@
 // The files of a draft. Each is uploaded at once, also while its conversation is closed, and goes with the next message.
 
-import { newKey } from "../../api/client.js";
+import { newKey } from "../../api/retry.js";
 import { isTouch } from "../../lib/device.js";
 import { plural, t } from "../../lib/language.js";
 import { draft, setDraft, storeDraft } from "../../store/drafts.js";

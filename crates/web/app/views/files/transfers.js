@@ -4,7 +4,8 @@
 // The tab that uploads a file renews a lease in local storage, and other tabs wait for it.
 // Two uploads of one file do no harm, because they have one idempotency key.
 
-import { pause, reasonOf } from "../../api/client.js";
+import { reasonOf } from "../../api/client.js";
+import { pause } from "../../api/retry.js";
 import { t } from "../../lib/language.js";
 import { holdPage } from "../../lib/reload.js";
 import { effect, Table, untracked } from "../../lib/signal.js";

@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Gateway } from "../../../tools/gateway.js";
 import { storage } from "../../../tools/storage.js";
-import { endPauses, link, newKey } from "../../api/client.js";
+import { link } from "../../api/client.js";
+import { endPauses, newKey } from "../../api/retry.js";
 import { draft, setDraft } from "../../store/drafts.js";
 import { names, read, write } from "../../store/keep.js";
 import {

@@ -1,21 +1,8 @@
 // Sends a file to the gateway. All tries have one idempotency key, so a retry resumes the upload.
 
-import {
-  ANSWER_MS,
-  ApiError,
-  askOverHttp,
-  bodyOf,
-  get,
-  isPassing,
-  link,
-  machine,
-  newKey,
-  pause,
-  pauseAfter,
-  userHeaders,
-} from "../../api/client.js";
+import { ANSWER_MS, ApiError, askOverHttp, bodyOf, get, link, machine, userHeaders } from "../../api/client.js";
+import { newKey, sendWithRetries, staysQueued } from "../../api/retry.js";
 import { showNumber, t } from "../../lib/language.js";
-import { keyAfter } from "../../store/outbox.js";
 import { thumbnailPath } from "./describe.js";
 /** @import { Answer } from "../../api/client.js" */
 /** @import { Attached } from "./describe.js" */
@@ -77,18 +64,17 @@ const checkReadable = (file) =>
 export async function upload(channel, file, watch) {
   const path = `/v1/channels/${encodeURIComponent(channel)}/files?name=${encodeURIComponent(file.name)}`;
   await checkSize(file, watch.signal);
-  for (let failures = 1, key = watch.key;; failures += 1) {
+  const answer = await sendWithRetries(async (key, attempt) => {
     await checkReadable(file);
     watch.signal.throwIfAborted();
     // A proxy may take the whole file before it passes it on, so each try waits longer.
-    const answer = await send(path, file, key, { ...watch, timeoutMs: 3 * ANSWER_MS * failures });
-    if (answer.status === 201) return answer.body.file;
-    if (answer.body.code === "aborted") key = keyAfter(key);
-    // The file waits for the next sign-in.
-    else if (answer.status === 401) link.onUnauthorized();
-    else if (answer.status && !isPassing(answer)) throw new ApiError(answer);
-    await pause(pauseAfter(failures));
-  }
+    const answer = await send(path, file, key, { ...watch, timeoutMs: 3 * ANSWER_MS * attempt });
+    if (answer.status === 401) link.onUnauthorized();
+    return answer;
+  }, { key: watch.key, shouldRetry: staysQueued });
+
+  if (answer.status !== 201) throw new ApiError(answer);
+  return answer.body.file;
 }
 
 /** After a failure, readers get the whole image instead. @param {string} id @param {Blob} blob */

@@ -78,7 +78,7 @@ function backup({ settings: { backups }, last_backup_at: lastAt }) {
 
 async function testMail() {
   /** @type {MailTest} */
-  const { fault, sent_to: sentTo } = await request("POST", "/v1/mail/test", undefined, 1);
+  const { fault, sent_to: sentTo } = await request("POST", "/v1/mail/test", undefined, { attempts: 1 });
   if (fault) toast(fault, { bad: true });
   else {toast(
       sentTo
