@@ -1,6 +1,8 @@
 // Turns a part of a text file into text, and comma-separated text into rows.
+//
+// The web app never guesses an encoding. The file or the gateway names it, and the browser's decoder does the rest.
 
-import { language, t } from "../../lib/language.js";
+import { t } from "../../lib/language.js";
 
 /** The choices of the viewer, by the browser's name for each. */
 export const ENCODINGS = {
@@ -20,31 +22,20 @@ export const ENCODINGS = {
 // deno-lint-ignore no-control-regex
 const COLOURS = /\x1b\[[\d;?]*[a-zA-Z]/g;
 
-/** The usual encoding of older files, for each language that does not use the Western one. @type {Record<string, string>} */
-const LEGACY = { ja: "shift_jis" };
+/** `TextDecoder` only skips the mark of its own encoding. @type {[encoding: string, mark: number[]][]} */
+const BYTE_ORDER_MARKS = [["utf-8", [0xef, 0xbb, 0xbf]], ["utf-16le", [0xff, 0xfe]], ["utf-16be", [0xfe, 0xff]]];
 
-/** The language's encoding if the bytes are valid in it. @param {Uint8Array} bytes @param {string} tag */
-function legacyEncodingOf(bytes, tag) {
-  const usual = LEGACY[tag];
-  const fits = usual && !new TextDecoder(usual).decode(bytes, { stream: true }).includes("\ufffd");
-  return fits ? usual : "windows-1252";
-}
-
-/** A guess from the beginning of a file. Null if it is no text. @param {Uint8Array} bytes @param {string} [tag] of the reader's language */
-export function encodingOf(bytes, tag = language) {
-  const mark = bytes[0] << 8 | bytes[1];
-  if (mark === 0xfffe) return "utf-16le";
-  if (mark === 0xfeff) return "utf-16be";
-  if (bytes.subarray(0, 8_192).includes(0)) return null;
-  // A log in UTF-8 may have a few broken bytes.
-  const foreign = new TextDecoder().decode(bytes, { stream: true }).match(/\P{ASCII}/gu) ?? [];
-  return 2 * foreign.filter((sign) => sign === "\ufffd").length > foreign.length
-    ? legacyEncodingOf(bytes, tag)
-    : "utf-8";
+/**
+ * The encoding that the byte order mark names, or else the `charset` of the response's `Content-Type`, or else UTF-8.
+ * @param {{ bytes: Uint8Array, type: string | null }} part
+ */
+export function encodingOf({ bytes, type }) {
+  const marked = BYTE_ORDER_MARKS.find(([, mark]) => mark.every((byte, at) => bytes[at] === byte));
+  return marked?.[0] ?? /;\s*charset="?([\w-]+)/i.exec(type ?? "")?.[1].toLowerCase() ?? "utf-8";
 }
 
 /**
- * The text, without a terminal's colours. A line that the part has cut is left out, unless it is a large share of it.
+ * The text, without a terminal's colours. A line that the part has cut is left out, unless it is a large part of it.
  * @param {Uint8Array} bytes @param {string} encoding @param {"start" | "end"} [cutAt]
  */
 export function textOf(bytes, encoding, cutAt) {
@@ -55,7 +46,7 @@ export function textOf(bytes, encoding, cutAt) {
   return cutAt === "end" && last > text.length / 2 ? text.slice(0, last + 1) : text;
 }
 
-/** The sign that the first line has most often outside quotes. @param {string} text */
+/** The separator that the first line has most often outside quotes. @param {string} text */
 function separatorOf(text) {
   const line = text.replace(/"[^"]*"/g, "").split("\n", 1)[0];
   return [",", ";", "\t"].sort((a, b) => line.split(b).length - line.split(a).length)[0];

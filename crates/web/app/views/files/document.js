@@ -84,7 +84,10 @@ const encodings = (value, choose) =>
       value,
       onChange: (/** @type {any} */ event) => choose(event.target.value),
     },
-    Object.entries(ENCODINGS).map(([value, label]) => h("option", { value }, label)),
+    // The gateway may name an encoding that the list lacks.
+    Object.entries(value in ENCODINGS ? ENCODINGS : { ...ENCODINGS, [value]: value.toUpperCase() }).map((
+      [value, label],
+    ) => h("option", { value }, label)),
   );
 
 /** @param {string} label @param {boolean} isOn @param {(isOn: boolean) => void} set */
@@ -105,17 +108,17 @@ function Plain({ file, close }) {
   const [chosen, choose] = useState("");
   const [start, end] = rangeOf(file.size, isAtEnd);
   const part = usePart(contentPath(file.id), start, end);
-  const guessed = useMemo(() => part && encodingOf(part.bytes), [part]);
-  const encoding = chosen || guessed;
+  const encoding = chosen || (part ? encodingOf(part) : "utf-8");
   const cutAt = !isLong ? undefined : isAtEnd ? "start" : "end";
-  const text = useMemo(() => part && encoding ? textOf(part.bytes, encoding, cutAt) : null, [part, encoding]);
+  const text = useMemo(() => part ? textOf(part.bytes, encoding, cutAt) : null, [part, encoding]);
+  const isBinary = !chosen && text?.includes("\0");
   const showEnd = (/** @type {boolean} */ isOn) => {
     // Only the beginning has the mark of UTF-16.
-    if (encoding?.startsWith("utf-16")) choose(encoding);
+    if (encoding.startsWith("utf-16")) choose(encoding);
     setAtEnd(isOn);
   };
   const ref = (/** @type {HTMLElement | null} */ end) => isAtEnd && queueMicrotask(() => end?.scrollIntoView(false));
-  const content = text === null
+  const content = text === null || isBinary
     ? notice(part, t("This file is no text. Download it to open it."))
     : wantsTable && !isAtEnd
     ? h(Rows, { text })
@@ -130,7 +133,7 @@ function Plain({ file, close }) {
       { class: "row viewer-foot" },
       hasRows && !isAtEnd && toggle(t("Table"), wantsTable, setTable),
       isLong && toggle(t("Show the end"), isAtEnd, showEnd),
-      encodings(encoding ?? "utf-8", choose),
+      encodings(encoding, choose),
     ),
   ];
 }
