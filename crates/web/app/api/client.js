@@ -135,7 +135,7 @@ export const userHeaders =
  * @param {string} method @param {string} path @param {Options} options
  * @returns {Promise<Answer>}
  */
-export async function askAnyPathOverHttp(method, path, { key, body, signal, timeoutMs = ANSWER_MS } = {}) {
+async function askAnyPathOverHttp(method, path, { key, body, signal, timeoutMs = ANSWER_MS } = {}) {
   const headers = userHeaders();
   if (key) headers["Idempotency-Key"] = key;
   const isJson = body !== undefined && !(body instanceof Blob);
@@ -190,7 +190,7 @@ function dispatch(method, path, options) {
  * Sends a request once, and gives any answer. It rejects if there is none: a write may then have taken effect.
  * @param {string} method @param {string} path @param {Options} options
  */
-export async function askAnyPath(method, path, options = {}) {
+async function askAnyPath(method, path, options = {}) {
   if (link.gate) await link.gate;
   const answer = await dispatch(method, path, options);
   if (answer.status === 401 && link.user) link.onUnauthorized();

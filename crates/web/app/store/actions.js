@@ -1,7 +1,7 @@
 // The user's changes of stored messages. They show at once, and are taken back if the server refuses them.
 // All but an edit wait in the queue.
 
-import { request, withQuery } from "../api/client.js";
+import { ask, request, withQuery } from "../api/client.js";
 import { t } from "../lib/language.js";
 import { reread, withOptimisticUpdate } from "./messages.js";
 import { defineAction } from "./queue.js";
@@ -17,7 +17,7 @@ const EDIT_ATTEMPTS = 6;
 
 /**
  * @param {string} name
- * @param {Pick<Kind<Change>, "request" | "failure"> & { guess: (message: Message, change: Change) => Message }} kind
+ * @param {Pick<Kind<Change>, "send" | "failure"> & { guess: (message: Message, change: Change) => Message }} kind
  */
 const defineChange = (name, { guess, ...kind }) =>
   defineAction(name, {
@@ -40,7 +40,7 @@ export const canDelete = (message) =>
   canChange(message) && (message.user === me() || isAdmin()) && (!message.alert || message.alert.state === "resolved");
 
 const setStar = defineChange("star", {
-  request: ({ id, isOn }) => [isOn ? "PUT" : "DELETE", `/v1/messages/${id}/star`],
+  send: ({ id, isOn }, key) => ask(isOn ? "PUT" : "DELETE", `/v1/messages/${id}/star`, { key }),
   guess(message, { isOn }) {
     const others = message.starred_by.filter((handle) => handle !== me());
     return { ...message, starred_by: isOn ? [...others, me()].sort() : others };
@@ -67,7 +67,8 @@ function withReaction(message, { name = "", isOn }) {
 }
 
 const setReaction = defineChange("reaction", {
-  request: ({ id, name, isOn }) => [isOn ? "PUT" : "DELETE", withQuery(`/v1/messages/${id}/reactions`, { name })],
+  send: ({ id, name, isOn }, key) =>
+    ask(isOn ? "PUT" : "DELETE", withQuery(`/v1/messages/${id}/reactions`, { name }), { key }),
   guess: withReaction,
   failure: ({ name = "", isOn }, reason) =>
     isOn
@@ -106,7 +107,7 @@ export function editMessage({ id }, body) {
 }
 
 const dropPreview = defineChange("preview", {
-  request: ({ id }) => ["DELETE", `/v1/messages/${id}/preview`],
+  send: ({ id }, key) => ask("DELETE", `/v1/messages/${id}/preview`, { key }),
   guess: (message) => ({ ...message, preview: undefined }),
   failure: (_, reason) => t("A preview was not removed. {reason}", { reason }),
 });
@@ -115,7 +116,7 @@ const dropPreview = defineChange("preview", {
 export const removePreview = ({ id }) => void dropPreview({ id });
 
 const dropMessage = defineChange("deletion", {
-  request: ({ id }) => ["DELETE", `/v1/messages/${id}`],
+  send: ({ id }, key) => ask("DELETE", `/v1/messages/${id}`, { key }),
   guess: (message) => ({ ...message, isDeleting: true }),
   failure: (_, reason) => t("A message was not deleted. {reason}", { reason }),
 });
@@ -124,7 +125,7 @@ const dropMessage = defineChange("deletion", {
 export const deleteMessage = ({ id }) => void dropMessage({ id });
 
 const dropFile = defineChange("file", {
-  request: ({ id, name }) => ["DELETE", `/v1/messages/${id}/files/${name}`],
+  send: ({ id, name }, key) => ask("DELETE", `/v1/messages/${id}/files/${name}`, { key }),
   guess: (message) => ({ ...message, isRemovingFile: true }),
   failure: (_, reason) => t("A file was not removed. {reason}", { reason }),
 });

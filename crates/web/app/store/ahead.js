@@ -3,7 +3,7 @@
 // Each costs one request, which is never repeated. It marks nothing as seen, and the snapshot leaves it out.
 // The timeline then follows the events like any other, so it also ends with the user's access.
 
-import { askAnyPath, bodyOrThrow, channelApi } from "../api/client.js";
+import { ask, bodyOrThrow, channelApi } from "../api/client.js";
 import { isTransient } from "../api/retry.js";
 import { effect, untracked } from "../lib/signal.js";
 import { connection } from "./connection.js";
@@ -12,6 +12,7 @@ import { isJoined, joined } from "./joined.js";
 import { readMessages } from "./messages.js";
 import { isWaiting } from "./session.js";
 import { timelineOf, timelines } from "./timelines.js";
+/** @import { get } from "../api/client.js" */
 /** @import { Timeline } from "./timeline.js" */
 
 /** Each one adds an eighth to the servers' work for an opened page. */
@@ -34,9 +35,9 @@ let pointed = null;
 
 const mayFetch = () => connection.peek().state === "live" && Date.now() - busyAt > BUSY_MS;
 
-/** Like `get`, without its retries. @param {string} path */
+/** Like `get`, without its retries. @type {typeof get} */
 async function getOnce(path) {
-  const answer = await askAnyPath("GET", path).catch(() => null);
+  const answer = await ask("GET", path).catch(() => null);
   if (isTransient(answer)) busyAt = Date.now();
   return bodyOrThrow(answer);
 }
@@ -76,7 +77,7 @@ async function fetchAhead(key) {
     timeline.isAhead = true;
     fetched.add(timeline);
   }
-  const path = `${channelApi(key)}/messages?order=desc&limit=${MESSAGES}&replies=false`;
+  const path = /** @type {const} */ (`${channelApi(key)}/messages?order=desc&limit=${MESSAGES}&replies=false`);
   await timeline.loadAhead(() => readMessages(path, undefined, getOnce));
 }
 

@@ -1,7 +1,7 @@
 // The user's new items. The cluster lists them, and this browser hides those that it has seen since.
 // All counts come from this one list. An open cluster has no inbox.
 
-import { channelApi, getOrNull, reasonOf, request, withQuery } from "../api/client.js";
+import { ask, channelApi, getOrNull, reasonOf, request, withQuery } from "../api/client.js";
 import { pause } from "../api/retry.js";
 import { t } from "../lib/language.js";
 import { computed, signal } from "../lib/signal.js";
@@ -133,7 +133,7 @@ let reading = Promise.resolve();
 
 /** `read` has the conversations that may be read afterwards, and all done ids. @type {Kind<{ ids: string[], read?: { keys: string[], ids: string[] } }>} */
 const DONE = {
-  request: ({ ids }) => ["POST", "/v1/inbox/done", { ids }],
+  send: ({ ids }, key) => ask("POST", "/v1/inbox/done", { key, body: { ids } }),
   show: hide,
   settle({ read }, isStored) {
     if (isStored && read) reading = reading.then(() => Promise.all(read.keys.map((key) => readThrough(key, read.ids))));
@@ -158,7 +158,7 @@ export async function markDone(ids, keys) {
 
 /** With its `channel`, the message also becomes unread again. @type {Kind<{ id: string, channel?: string }>} */
 const UNDONE = {
-  request: ({ id }) => ["DELETE", `/v1/messages/${id}/done`],
+  send: ({ id }, key) => ask("DELETE", `/v1/messages/${id}/done`, { key }),
   show: ({ id }, ended) => hidden.show(id, false, ended),
   async settle({ id, channel }, isStored) {
     await reading;
@@ -177,7 +177,7 @@ export const unhide = (id) => hidden.forget(id);
 
 /** @type {Kind<{ thread: string, id: string, ids: string[] }>} */
 const THREAD_READ = {
-  request: ({ thread, id }) => ["PUT", `/v1/messages/${thread}/read?id=${id}`],
+  send: ({ thread, id }, key) => ask("PUT", `/v1/messages/${thread}/read?id=${id}`, { key }),
   show: hide,
   settle: () => loadInbox(),
   failure: (_, reason) => t("A thread was not marked as read. {reason}", { reason }),

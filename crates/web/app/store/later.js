@@ -1,7 +1,7 @@
 // The user's saved messages, their reminders, and scheduled messages. Saving waits in the queue.
 // The other writes throw an `ApiError`.
 
-import { exactChannelApi, request } from "../api/client.js";
+import { ask, exactChannelApi, request } from "../api/client.js";
 import { browserZone } from "../lib/days.js";
 import { t } from "../lib/language.js";
 import { signal, Table } from "../lib/signal.js";
@@ -69,8 +69,10 @@ export const reminderOf = (id) => !isLeaving(id) && marks.get(id) || undefined;
 /** With `at`, it also sets the reminder. @type {Kind<{ id: string, isOn: boolean, at?: string }>} */
 const SAVED = {
   subject: ({ id }) => id,
-  request: ({ id, isOn, at }) =>
-    at ? ["PUT", `/v1/messages/${id}/reminder`, { at }] : [isOn ? "PUT" : "DELETE", `/v1/messages/${id}/saved`],
+  send: ({ id, isOn, at }, key) =>
+    at
+      ? ask("PUT", `/v1/messages/${id}/reminder`, { key, body: { at } })
+      : ask(isOn ? "PUT" : "DELETE", `/v1/messages/${id}/saved`, { key }),
   show: ({ id, isOn }, ended) => saving.show(id, isOn, ended),
   settle: () => loadLater(),
   failure: ({ isOn }, reason) =>

@@ -6,6 +6,7 @@ import { coalesced } from "./batch.js";
 import { needToo } from "./named.js";
 import { noteAuthor } from "./people.js";
 import { notOlder } from "./streams.js";
+/** @import { KnownPath, ResponseOf } from "../api/routes.js" */
 /** @import { Message as Plain, MessagePage, Reaction } from "../api/types.js" */
 
 /** `copies` and `storedAt` exist for a message that this tab has sent. */
@@ -96,15 +97,17 @@ export function learnPosted(plain, receipt) {
   if (isOutdated) reread(plain.id);
 }
 
+/** @typedef {Partial<Record<"items" | "threads", { message: Plain }[]>>} Wrapped */
+
 /**
  * Reads a page of messages, such as a search, and puts them into the store. The inbox's lists wrap each message.
- * @param {string} path @param {AbortSignal} [signal]
- * @param {(path: any, options: { signal?: AbortSignal }) => Promise<any>} [read]
+ * @template {string} Path
+ * @param {KnownPath<"GET", Path>} path @param {AbortSignal} [signal]
+ * @returns {Promise<ResponseOf<"GET", Path> & MessagePage>}
  */
 export async function readMessages(path, signal, read = get) {
   const since = tick;
-  /** @type {MessagePage & Record<"items" | "threads", { message: Plain }[] | undefined>} */
-  const page = await read(path, { signal });
+  const page = /** @type {MessagePage & Wrapped} */ (await read(path, { signal }));
   page.messages ??= (page.items ?? page.threads ?? []).map(({ message }) => message);
   if (!/^\/v1\/(channels|messages)\//.test(path)) needToo(page.messages.map(({ channel }) => channel));
   for (const plain of page.messages) {
@@ -112,7 +115,7 @@ export async function readMessages(path, signal, read = get) {
     if (!isOutdated || !fromServer.has(plain.id)) put(plain);
     if (isOutdated) reread(plain.id);
   }
-  return page;
+  return /** @type {any} */ (page);
 }
 
 /**

@@ -24,7 +24,7 @@ import { backoffMs, staysQueued } from "../api/retry.js";
 /**
  * `put` gives null for no answer. `refresh` must lead to a call of `expect`.
  * @typedef {{
- *   put: (path: string, body: unknown, isLeaving: boolean) => Promise<Answer | null>,
+ *   put: (path: "/v1/me/read", body: unknown, isLeaving: boolean) => Promise<Answer | null>,
  *   refresh: () => unknown,
  *   load: () => Record<string, Kept>, save: (all: Record<string, Kept>) => void,
  *   show: (key: string, id: string) => void, onStored: (key: string, mayBeBack: boolean) => void,

@@ -7,7 +7,7 @@
 //
 // Messages have the outbox. An action on an alert never waits: a late one would silence an alert that rings again.
 
-import { ApiError, askAnyPath } from "../api/client.js";
+import { ApiError } from "../api/client.js";
 import { backOff, KEY_AGE_MAX_MS, newKey, retryKey, staysQueued } from "../api/retry.js";
 import { t } from "../lib/language.js";
 import { isCut } from "../lib/network.js";
@@ -25,7 +25,7 @@ const OLD_KINDS = ["reaction", "vote", "deletion"];
  * @template Fields
  * @typedef {object} Kind
  * @property {(fields: Fields) => string} [subject] Without it, no action replaces another.
- * @property {(fields: Fields) => [method: string, path: string, body?: unknown]} request
+ * @property {(fields: Fields, key: string) => Promise<Answer>} send makes one attempt with this idempotency key
  * @property {(fields: Fields, ended: Promise<unknown>) => unknown} show shows the guess until `ended`
  * @property {(fields: Fields, isStored: boolean) => unknown} settle reads the server's state, before the guess ends
  * @property {(fields: Fields, reason: string) => string} failure the notice
@@ -107,8 +107,7 @@ async function send(entry) {
   // Such an old action could also undo what the user has done elsewhere since.
   if (Date.now() - action.at >= KEY_AGE_MAX_MS) return void finish(entry, { reason: t("It has waited too long.") });
 
-  const [method, path, body] = kind.request(action.fields);
-  const answer = await askAnyPath(method, path, { key, body }).catch(() => null);
+  const answer = await kind.send(action.fields, key).catch(() => null);
   entry.key = retryKey(key, answer);
   if (answer && !staysQueued(answer)) {
     finish(entry, answer.status < 400 ? { body: answer.body } : { reason: new ApiError(answer).message });

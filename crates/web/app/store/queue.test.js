@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Gateway, settle } from "../../tools/gateway.js";
 import { storage } from "../../tools/storage.js";
+import { ask } from "../api/client.js";
 import { endPauses } from "../api/retry.js";
 import { notice } from "./notice.js";
 
@@ -17,7 +18,7 @@ async function visit() {
   const guesses = new Guesses();
   const take = defineAction("vote", {
     subject: ({ id }) => id,
-    request: (fields) => ["PUT", "/v1/test", fields],
+    send: (fields, key) => ask("PUT", "/v1/test", { key, body: fields }),
     show: ({ id, options }, ended) => guesses.show(id, options, ended),
     settle() {},
     failure: ({ id }, reason) => `${id}: ${reason}`,

@@ -1,7 +1,7 @@
 // Unread messages: how far each conversation is read, its newest message, and how many later ones mention the user.
 // A closed cluster stores the positions (`positions.js`). In an open one, the browser keeps them.
 
-import { ANSWER_MS, askAnyPath, bodyOf, channelApi, fetchHere, getOrNull, userHeaders } from "../api/client.js";
+import { ANSWER_MS, ask, bodyOf, channelApi, fetchHere, getOrNull, userHeaders } from "../api/client.js";
 import { Table } from "../lib/signal.js";
 import { onOtherTab, read, write } from "./keep.js";
 import { readPage } from "./messages.js";
@@ -24,8 +24,7 @@ const ownPositions = () => read(ownName(), /** @type {Record<string, string>} */
 const sharedName = () => `positions:${me()}`;
 
 const positions = new Positions({
-  put: (path, body, isLeaving) =>
-    (isLeaving ? putAndLeave(path, body) : askAnyPath("PUT", path, { body })).catch(() => null),
+  put: (path, body, isLeaving) => (isLeaving ? putAndLeave(path, body) : ask("PUT", path, { body })).catch(() => null),
   refresh() {},
   load: () => read(sharedName(), {}),
   save: (all) => write(sharedName(), all),

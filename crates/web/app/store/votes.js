@@ -1,6 +1,6 @@
 // The user's own votes. The counts always come from the server, so they never show a vote that is not stored.
 
-import { getOrNull } from "../api/client.js";
+import { ask, getOrNull } from "../api/client.js";
 import { t } from "../lib/language.js";
 import { Table } from "../lib/signal.js";
 import { reread } from "./messages.js";
@@ -37,7 +37,7 @@ export async function loadVote(id) {
 /** @type {Kind<{ id: string, options: number[] }>} */
 const VOTE = {
   subject: ({ id }) => id,
-  request: ({ id, options }) => ["PUT", `/v1/messages/${id}/vote`, { options }],
+  send: ({ id, options }, key) => ask("PUT", `/v1/messages/${id}/vote`, { key, body: { options } }),
   show: ({ id, options }, ended) => sending.show(id, options, ended),
   settle({ id, options }, isStored) {
     if (isStored) stored.set(id, options);

@@ -1,11 +1,12 @@
 // The dialogs of the second factor: a one-time code, the set-up with its QR code, and the recovery codes.
 
-import { askAnyPathOverHttp, askOverHttp, link } from "../../api/client.js";
+import { askOverHttp, link } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
 import { openDialog } from "../ui/dialog.js";
 import { Field, Form, Secret } from "../ui/form.js";
 import { qrCode } from "../ui/qr.js";
+/** @import { KnownPath } from "../../api/routes.js" */
 /** @import { Answer } from "../../api/client.js" */
 /** @import { ProposedFactor } from "../../api/types.js" */
 /** @import { Child } from "../../lib/dom.js" */
@@ -82,13 +83,15 @@ export async function setUpFactor({ handle, secret }, repeat, { reason = "", mor
 
 /**
  * Sends a request, and asks for the second factor if the gateway wants it. It rejects if there is no first answer.
- * @param {string} method @param {string} path @param {Record<string, any>} [body]
+ * @template {string} Method
+ * @template {string} Path
+ * @param {Method} method @param {KnownPath<Method, Path>} path @param {Record<string, any>} [body]
  * @returns {Promise<Answer>}
  */
 export async function askWithCode(method, path, body) {
-  const first = await askAnyPathOverHttp(method, path, { body });
+  const first = await askOverHttp(method, path, { body });
   /** @type {Repeat} */
-  const repeat = (fields) => askAnyPathOverHttp(method, path, { body: { ...body, ...fields } });
+  const repeat = (fields) => askOverHttp(method, path, { body: { ...body, ...fields } });
   if (first.body.code === "second_factor_needed") {
     return setUpFactor({ handle: link.user, ...body }, repeat, { reason: t("Your team requires it.") });
   }

@@ -1,6 +1,6 @@
 // Asks for the user's password when the gateway wants it, before a new token or link.
 
-import { askAnyPathOverHttp } from "../../api/client.js";
+import { askOverHttp } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
 import { me } from "../../store/session.js";
@@ -8,6 +8,7 @@ import { openDialog } from "../ui/dialog.js";
 import { Field, Form } from "../ui/form.js";
 import { askWithCode } from "./codes.js";
 import { offerNewSignIn } from "./single-sign-on.js";
+/** @import { KnownPath } from "../../api/routes.js" */
 /** @import { Answer } from "../../api/client.js" */
 /** @import { Props } from "../../lib/dom.js" */
 
@@ -82,11 +83,13 @@ async function askUnlessRemembered(repeat) {
 
 /**
  * Gives the last answer, also a refusal. It rejects if a request outside the dialog has no answer.
- * @param {string} method @param {string} path @param {object} [body]
+ * @template {string} Method
+ * @template {string} Path
+ * @param {Method} method @param {KnownPath<Method, Path>} path @param {object} [body]
  * @returns {Promise<Answer>}
  */
 export async function askWithPassword(method, path, body, confirm = askInDialog) {
-  const first = await askAnyPathOverHttp(method, path, { body });
+  const first = await askOverHttp(method, path, { body });
   if (first.body.code === "sign_in_needed") await offerNewSignIn();
   if (first.body.code !== "password_needed") return first;
   const last = await confirm((password) => askWithCode(method, path, { ...body, password }));
@@ -95,6 +98,8 @@ export async function askWithPassword(method, path, body, confirm = askInDialog)
 
 /**
  * Like `askWithPassword`, but it remembers the password, because an admin makes several changes in a row.
- * @param {string} method @param {string} path @param {object} [body]
+ * @template {string} Method
+ * @template {string} Path
+ * @param {Method} method @param {KnownPath<Method, Path>} path @param {object} [body]
  */
 export const askAsAdmin = (method, path, body) => askWithPassword(method, path, body, askUnlessRemembered);

@@ -23,7 +23,10 @@ function result({ handle, link, error }) {
   return h(Secret, { label, secret: link });
 }
 
-/** A failed request ends the work, but the links of the earlier ones are still shown. @param {string} path @param {string[]} handles @param {object} [more] */
+/**
+ * A failed request ends the work, but the links of the earlier ones are still shown.
+ * @param {`/v1/suspensions/${"resume" | "confirm"}`} path @param {string[]} handles @param {object} [more]
+ */
 async function decide(path, handles, more) {
   /** @type {AccountDecision[]} */
   const decisions = [];

@@ -74,7 +74,7 @@ function GroupForm({ group, members, close }) {
       add: without(people, members),
       remove: without(members, people),
     };
-    const answer = await askAsAdmin(group ? "PATCH" : "POST", group ? pathOf(group) : "/v1/groups", body);
+    const answer = await (group ? askAsAdmin("PATCH", pathOf(group), body) : askAsAdmin("POST", "/v1/groups", body));
     if (answer.status >= 300) return answer;
     close();
     toast(t("The group is saved."));

@@ -38,9 +38,11 @@ function throwReworded(error, refusal) {
   throw error;
 }
 
+/** @typedef {`/v1/${"search" | "inbox" | "threads" | "stars" | `channels/${string}/stars`}`} ListPath */
+
 /**
  * The gateway may return a short page after a long scan, so this reads on until it has a whole one.
- * @param {string} path @param {Record<string, string | undefined>} query
+ * @param {ListPath} path @param {Record<string, string | undefined>} query
  * @param {string} [refusal] the sentence for a refused `q`
  */
 export function useMessages(path, query, refusal) {
@@ -53,7 +55,7 @@ export function useMessages(path, query, refusal) {
     let next = cursor;
     let reads = 0;
     do {
-      /** @type {Awaited<ReturnType<typeof readMessages>>} */
+      /** @type {import("../../api/types.js").MessagePage} */
       const page = await readMessages(withQuery(path, { ...query, limit: PAGE, cursor: next }), signal)
         .catch((error) => throwReworded(error, refusal));
       items.push(...page.messages.map(({ id }) => id));
