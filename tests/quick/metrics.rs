@@ -27,7 +27,7 @@ fn the_dashboard_and_the_alerts_use_only_exported_metrics() {
         ("docker/watch/grafana/lockstep.json", 40),
         ("docker/watch/alerts.yaml", 8),
         ("docker/watch/alerts_test.yaml", 8),
-        ("docs/run/monitoring.md", 1),
+        ("docs/operate/monitoring.md", 1),
     ] {
         let text = read(path);
         let names = names(&text);
@@ -43,11 +43,11 @@ fn the_dashboard_is_json_and_every_alert_is_documented() {
     let rows: Vec<_> = dashboard["panels"].as_array().expect("panels").iter().filter(|p| p["type"] == "row").collect();
     assert_eq!(rows.len(), 7);
     let (alerts, tests, page) =
-        (read("docker/watch/alerts.yaml"), read("docker/watch/alerts_test.yaml"), read("docs/run/monitoring.md"));
+        (read("docker/watch/alerts.yaml"), read("docker/watch/alerts_test.yaml"), read("docs/operate/monitoring.md"));
     let alerts: Vec<_> = alerts.lines().filter_map(|line| line.trim().strip_prefix("- alert: ")).collect();
     assert!(alerts.len() >= 8);
     for alert in alerts {
-        assert!(page.contains(&format!("`{alert}`")), "docs/run/monitoring.md does not say what `{alert}` means");
+        assert!(page.contains(&format!("`{alert}`")), "docs/operate/monitoring.md does not say what `{alert}` means");
         assert!(tests.matches(alert).count() >= 2, "alerts_test.yaml raises `{alert}`, and does not");
     }
 }

@@ -33,7 +33,7 @@ fn each_crate_that_another_needs_has_a_version() {
 /// Without `--locked`, the program gets untested versions of its dependencies.
 #[test]
 fn each_documented_installation_is_locked() {
-    let pages = ["README.md", "docs/run/install.md", "docs/run/separate-processes.md"].map(read).concat();
+    let pages = ["README.md", "docs/start/install.md", "docs/operate/separate-processes.md"].map(read).concat();
     let commands: Vec<_> = pages.lines().filter(|line| line.contains("cargo install ")).collect();
     assert!(commands.len() >= 2 && commands.iter().all(|line| line.contains("--locked")), "{commands:#?}");
 }

@@ -1,4 +1,6 @@
-//! The recipe of `docs/run/repair.md` for a write that halts every replica. Only a debug build can plant the panic.
+//! The recipe of `docs/operate/recovery.md` for a write that halts every replica.
+//!
+//! Only a debug build can plant the panic.
 
 use crate::support::check::{agrees_with_outcomes, all_is_there_once_on_every_replica, history};
 use crate::support::gate::{WIDE, eventually};

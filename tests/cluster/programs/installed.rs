@@ -1,4 +1,4 @@
-//! Runs the commands of `docs/run` as they are printed, and shows the certificates of `init` to other programs.
+//! Runs the commands of `docs/operate` as they are printed, and shows the certificates of `init` to other programs.
 //!
 //! `machines.sh` makes three machines out of namespaces. Only the addresses differ from the page: they are 127.0.0.x.
 
@@ -9,12 +9,10 @@ use std::process::Command;
 use tempfile::TempDir;
 
 const MANUAL: &str = concat!(
-    include_str!("../../../docs/run/install.md"),
-    include_str!("../../../docs/run/separate-processes.md"),
-    include_str!("../../../docs/run/tls.md"),
-    include_str!("../../../docs/run/backup-files.md"),
-    include_str!("../../../docs/run/repair.md"),
-    include_str!("../../../docs/run/export.md"),
+    include_str!("../../../docs/operate/separate-processes.md"),
+    include_str!("../../../docs/operate/backup.md"),
+    include_str!("../../../docs/operate/recovery.md"),
+    include_str!("../../../docs/administer/retention.md"),
 );
 
 /// The commands between a heading and the next one. A command may go on after `\`, or with a here-document.
@@ -39,7 +37,7 @@ fn steps(command: &str) -> String {
     let machines = if machines == "each machine" { "127.0.0.1 and 127.0.0.2 and 127.0.0.3" } else { machines };
     // The page tells the reader to repeat `status` until the cluster is healthy and all witnesses vote.
     let (verb, command) = match command.starts_with("sudo lockstep status") {
-        true => ("repeat_on", format!("{command} | grep 'witnesses gateway-1, gateway-2'")),
+        true => ("repeat_on", format!("{command} --details | grep 'witnesses gateway-1, gateway-2'")),
         false => ("on", command.to_owned()),
     };
     machines.split(" and ").map(|machine| format!("{verb} {machine} '{}'\n", command.replace('\'', "'\\''"))).collect()
@@ -52,7 +50,7 @@ fn the_manual_installs_upgrades_and_backs_up_a_cluster_as_it_is_printed() {
     let mut all = commands("## Start a cluster");
     all.extend(commands("## Metrics").into_iter().filter(|command| command.starts_with("curl")));
     all.extend(
-        ["## Completions and manual pages", "## Sign a certificate", "## Upgrade", "## Go back"]
+        ["## Shell completions and man pages", "### Sign a certificate", "## Upgrade", "### Roll back"]
             .into_iter()
             .flat_map(commands),
     );
@@ -69,7 +67,7 @@ fn the_manual_installs_upgrades_and_backs_up_a_cluster_as_it_is_printed() {
         "echo owners: $(stat -c %U /var/lib/lockstep/authority /var/lib/lockstep/node-1).".into(),
     ]);
     all.extend(
-        ["## A backup in one file", "## Compare the replicas", "# Export messages for other programs"]
+        ["## Back up to a file", "### Compare the replicas", "## Export messages for other programs"]
             .into_iter()
             .flat_map(commands),
     );
@@ -127,7 +125,7 @@ fn verify(site: &Site, authority: &str, purpose: &str, certificate: &str) -> End
 fn the_authority_signs_for_any_later_machine_but_clients_trust_it_only_for_the_gateways() {
     let site = Site::new(&[1], &[1]);
     site.run(&["init", "named", "--nodes", "db.example.org", "--gateways", "chat.example.com:443"]).is(0, &[]);
-    let recipe = commands("## Sign a certificate").concat().replace("sudo ", "");
+    let recipe = commands("### Sign a certificate").concat().replace("sudo ", "");
     for dir in ["cluster", "named"] {
         for name in ["DNS:bank.example", "IP:192.0.2.7", "IP:2001:db8::7"] {
             let recipe = recipe.replace("/var/lib/lockstep", dir).replace("IP:127.0.0.4", name);

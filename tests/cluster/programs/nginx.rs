@@ -1,4 +1,6 @@
-//! The recipe of `docs/run/proxy.md`, with a real nginx that is not root. Only its ports and paths are replaced.
+//! The recipe of `docs/operate/reverse-proxy.md`, with a real nginx that is not root.
+//!
+//! Only its ports and paths are replaced.
 
 use crate::support::accounts::{create_channel, operator};
 use crate::support::client_port::{PASSWORD, admin, restart_with};
@@ -14,7 +16,7 @@ use std::os::unix::process::CommandExt;
 use std::process::{Child, Command, Stdio};
 use tempfile::TempDir;
 
-const PAGE: &str = include_str!("../../../docs/run/proxy.md");
+const PAGE: &str = include_str!("../../../docs/operate/reverse-proxy.md");
 const NAME: &str = "chat.example.com";
 /// The user and the group `nobody`.
 pub(super) const NOBODY: u32 = 65_534;

@@ -1,9 +1,9 @@
-//! The recipe of `docs/run/floating-address.md`, with a real keepalived on each machine.
+//! The floating IP address of `docs/operate/high-availability.md`, with a real keepalived on each machine.
 
 use super::network::{GIVEN, Server, code, create_general, isolated, run, until};
 use std::time::Instant;
 
-const PAGE: &str = include_str!("../../../../docs/run/floating-address.md");
+const PAGE: &str = include_str!("../../../../docs/operate/high-availability.md");
 const POST: &str = "curl -sSi --max-time 2 --cacert certificate.pem --resolve chat.example.com:443:10.0.0.50 \
                     https://chat.example.com/v1/channels/general/messages -d text=hello";
 const CREATE: &str = "curl -sSi --cacert certificate.pem --resolve chat.example.com:443:10.0.0.1 \
@@ -27,7 +27,8 @@ fn the_address_leaves_a_stopped_server_and_a_silent_machine() {
         let token = run("on 1 lockstep token create admin test 2>/dev/null");
         create_general(CREATE, &token);
         let post = format!("{POST} -H 'Authorization: Bearer {}'", token.is(0, &[]).trim());
-        let recipe = PAGE.split("```").find_map(|block| block.strip_prefix("text")).expect("a block");
+        let (_, section) = PAGE.split_once("\n### A floating IP address").expect("the section");
+        let recipe = section.split("```").find_map(|block| block.strip_prefix("text")).expect("a block");
         std::fs::write("keepalived.conf", recipe).expect("written");
         for machine in 1..=3 {
             let files = format!("-f $PWD/keepalived.conf -p $PWD/{machine}.pid -r $PWD/{machine}-vrrp.pid");

@@ -59,11 +59,12 @@ fn the_manual_removes_the_one_of_two_machines_that_has_the_witness() {
     isolated(|| {
         let mut servers = vec![Server::ready(1, &format!("serve {GIVEN}"))];
         servers.push(Server::ready(2, &format!("join {}", code(1))));
-        let status = until("on 1 lockstep status", "witnesses gateway-");
+        let status = until("on 1 lockstep status --details", "witnesses gateway-");
         let (leaves, stays) = if status.contains("witnesses gateway-1") { (1, 2) } else { (2, 1) };
         until("cat /var/lib/1/known-nodes", "10.0.0.2:7101");
-        let (_, recipe) = include_str!("../../../../docs/run/join.md").split_once("\n## Remove").expect("the section");
-        for line in recipe.lines().filter_map(|line| line.strip_prefix("    sudo ")) {
+        let page = include_str!("../../../../docs/operate/high-availability.md");
+        let recipe = page.split("\n## ").find(|part| part.starts_with("Remove a machine")).expect("the section");
+        for line in recipe.lines().filter_map(|line| line.trim_start().strip_prefix("sudo ")) {
             if line.starts_with("systemctl") {
                 assert_eq!(servers.remove(leaves - 1).exit_code(), Some(71), "a removed server ends by itself");
             } else {
@@ -92,7 +93,7 @@ fn a_gateway_from_before_a_restore_does_not_claim_to_serve() {
         run("on 1 lockstep backup monday.backup").is(0, &[]);
         let node = Server::ready(2, &format!("join {} --only node", code(1)));
         let gateway = Server::ready(3, &format!("join {} --only gateway", code(1)));
-        until("on 1 lockstep status", "witnesses gateway-3");
+        until("on 1 lockstep status --details", "witnesses gateway-3");
         for server in [gateway, node, founder] {
             server.kill();
         }

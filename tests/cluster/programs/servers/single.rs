@@ -81,7 +81,7 @@ fn the_service_prints_the_link_backs_up_and_is_restored_as_the_manual_says() {
         run("cp \"$(ls /var/lib/backups/*.backup | head -1)\" monday.backup && on 1 lockstep user add later")
             .is(0, &[]);
         let recipe =
-            include_str!("../../../../docs/run/backup.md").split("\n## ").find(|part| part.starts_with("Replace"));
+            include_str!("../../../../docs/operate/backup.md").split("\n## ").find(|part| part.starts_with("Replace"));
         for line in recipe.expect("the section").lines().filter_map(|line| line.strip_prefix("    sudo ")) {
             run(&format!("on 1 {line}")).is(0, &[]);
         }
@@ -115,7 +115,7 @@ fn a_single_server_follows_its_new_address_and_can_still_grow() {
         let server = Server::ready(1, "serve");
         server.says("has changed from 10.0.0.1:7101 to 10.0.0.11:7101");
         let second = Server::ready(2, &format!("join {} --only node", code(1)));
-        until("on 2 lockstep status", "replicas 1, 2, witnesses gateway-1");
+        until("on 2 lockstep status --details", "replicas 1, 2, witnesses gateway-1");
         run("on 2 lockstep user list").is(0, &["bob"]);
         run("curl -s 10.0.0.2:443").is(7, &[]);
 
