@@ -19,7 +19,7 @@ fn replies(reader: &Person<'_>, thread: &str) -> Vec<Value> {
 }
 
 fn example(cluster: &Cluster, token: &str) -> Program {
-    let page = include_str!("../../../docs/build/example-agent.md");
+    let page = include_str!("../../../docs/integrate/agents.md");
     let code = page.split("```python\n").nth(1).and_then(|rest| rest.split("```").next()).expect("the example");
     assert!(code.lines().count() < 100);
     let gateways = Vec::from_iter(cluster.client_ports.iter().map(|port| format!("http://{port}"))).join(",");

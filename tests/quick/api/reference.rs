@@ -16,10 +16,10 @@ fn derived() -> Value {
 
 #[test]
 fn the_manual_shows_the_table_of_limits() {
-    const PAGE: &str = "docs/build/limits.md";
+    const PAGE: &str = "docs/integrate/limits.md";
     let api = super::port::api();
     let page = std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(PAGE)).expect("the page");
-    let (before, rest) = page.split_once("| limit |").expect("the head of the table");
+    let (before, rest) = page.split_once("| Limit |").expect("the head of the table");
     let (_, after) = rest.split_once("\n\n").expect("the end of the table");
     compare_file(
         PAGE,
@@ -63,12 +63,12 @@ fn the_reference_of_endpoints_is_current() {
 const HEAD: &str = "# Endpoints
 
 This page is generated from the [OpenAPI document](../../crates/api/openapi.json), which every gateway serves at
-`/v1/openapi.json`. Do not edit it. [The API](../build/api.md) explains callers, retries and pages.
-[Slack's methods](../build/slack-apps.md) and [webhooks](../build/webhooks.md) have pages of their own.
+`/v1/openapi.json`. Do not edit it. [The HTTP API](../integrate/api.md) explains authentication, retries and pagination.
+[The Slack-compatible API](../integrate/slack.md) and [webhooks](../integrate/webhooks.md) have pages of their own.
 
-The rights are those of a closed cluster. A [web socket](../build/socket.md) carries every endpoint that is not marked
-\"HTTP only\". A write takes the header `Idempotency-Key`. Each endpoint lists only its own [errors](#errors). Errors about
-the request's form, the token, the limits and the cluster's state can come from any endpoint.
+The listed rights apply to a server with accounts. A [WebSocket](../integrate/events.md#websocket) carries every endpoint that
+is not marked \"HTTP only\". Every write accepts the header `Idempotency-Key`. Each endpoint lists only its own [errors](#errors).
+Errors about the request's format, the token, the limits and the cluster's state can come from any endpoint.
 ";
 
 const ERRORS: &str = "
@@ -121,8 +121,8 @@ fn describe(route: &str, endpoint: &Value) -> String {
     lines.extend(content(&endpoint["requestBody"]).map(|body| format!("Body: {body}")));
     let successes: Vec<_> = entries(&endpoint["responses"]).filter(|(status, _)| status.as_str() < "400").collect();
     let statuses: Vec<_> = successes.iter().map(|(status, _)| status.as_str()).collect();
-    let answer = content(successes[0].1).map(|answer| format!(" with {answer}")).unwrap_or_default();
-    lines.push(format!("Answer: {}{answer}", statuses.join(" or ")));
+    let body = content(successes[0].1).map(|body| format!(" with {body}")).unwrap_or_default();
+    lines.push(format!("Response: {}{body}", statuses.join(" or ")));
     let errors: Vec<_> = items(&endpoint["x-errors"]).map(|code| format!("`{}`", text(code))).collect();
     lines.extend((!errors.is_empty()).then(|| format!("Errors: {}", errors.join(", "))));
     let rows = items(&endpoint["parameters"]).filter(|parameter| parameter["in"] != "header").map(|parameter| {

@@ -1,6 +1,6 @@
 //! The amounts of all limits, and the table that shows them.
 //!
-//! `docs/build/limits.md` has the same table, and a test keeps the two equal. A new limit needs a row in [`markdown`].
+//! `docs/integrate/limits.md` has the same table, and a test keeps the two equal. A new limit needs a row in [`markdown`].
 
 use super::request::ClientLimits;
 use lockstep_chat::PART_BYTES_MAX;
@@ -114,44 +114,44 @@ pub fn arrivals_max(limits: &ClientLimits) -> usize {
 pub fn markdown(limits: &ClientLimits, file_bytes_max: u32) -> String {
     format!(
         "\
-| limit | for each | amount | beyond it | setting |
+| Limit | Per | Amount | When exceeded | Setting |
 | --- | --- | --- | --- | --- |
-| header | request | {header}, within {header_timeout} | an error, and the connection closes | `gateway.header_bytes_max`, `gateway.header_timeout_ms` |
-| body | request | {body}, also when unpacked, within {body_timeout} | an error, and the connection closes | `gateway.body_bytes_max`, `gateway.body_timeout_ms` |
-| file | upload | {file}; each {part} within {body_timeout} | an error, and the connection closes | `files.max_file_bytes`, `gateway.body_timeout_ms` |
-| connections | gateway | {connections} | others are closed | `gateway.connections_max` |
-| connections | address | no limit | the connection closes | `gateway.connections_per_address_max` |
-| requests | client | {REQUESTS_PER_SECOND} a second, and {REQUEST_BURST_S} seconds' worth at once | 429 `too_many_requests` | `gateway.requests_per_second_max`. With 0, an open cluster has no limit |
-| time of the gateway's thread | user or address | half, after a burst of {cpu_burst} | the work waits | an open cluster has this limit only if `gateway.requests_per_second_max` is above 0 |
-| time with pages under way | signed-in user | 1/{READ_DEBT_PER_TIME}, after about {read_burst} of reading | the read waits | a `gateway.requests_per_second_max` above {REQUESTS_PER_SECOND} lifts this limit |
-| pages under way | signed-in user | {PAGES_MAX}; a search counts as {PAGES_PER_LONG_QUERY} | the read waits | |
-| changes of messages, and posts from {large} | signed-in user, or webhook of the team | {LARGE_WRITES_MAX} under way, and about {large_mb} MB a second | the write waits | |
-| reads and writes under way | user, with all tokens | {REQUESTS_OF_USER} | the request waits, and gets 503 `overloaded` after {TURN_WAIT_MAX:?} | |
-| pieces of files under way | signed-in user | {CHUNKS_OF_USER} | the transfer waits | |
-| reads of missed events under way | user | {FETCHES_OF_USER} | the stream waits | |
-| lookups of unseen tokens under way | address | {LOOKUPS_OF_ADDRESS} | the request waits, and gets 503 `overloaded` after {turn_wait} | at most `gateway.requests_per_second_max` |
-| arrivals | gateway | {ARRIVALS_PER_TICK} users in {arrival_tick}; one while {BACKLOG_MAX} pages are under way | the request waits, then 429 `wait_your_turn` | |
+| header | request | {header}, within {header_timeout} | error and disconnect | `gateway.header_bytes_max`, `gateway.header_timeout_ms` |
+| body | request | {body}, also after decompression, within {body_timeout} | error and disconnect | `gateway.body_bytes_max`, `gateway.body_timeout_ms` |
+| file | upload | {file}; each {part} within {body_timeout} | error and disconnect | `files.max_file_bytes`, `gateway.body_timeout_ms` |
+| connections | gateway | {connections} | other connections are closed | `gateway.connections_max` |
+| connections | IP address | no limit | the connection closes | `gateway.connections_per_address_max` |
+| requests | client | {REQUESTS_PER_SECOND} per second, and {REQUEST_BURST_S} seconds' worth in a burst | 429 `too_many_requests` | `gateway.requests_per_second_max`; without accounts, 0 means no limit |
+| gateway CPU time | user or IP address | half, after a burst of {cpu_burst} | the work waits | without accounts, only if `gateway.requests_per_second_max` is above 0 |
+| time spent reading lists | signed-in user | 1/{READ_DEBT_PER_TIME}, after about {read_burst} of reading | the read waits | a `gateway.requests_per_second_max` above {REQUESTS_PER_SECOND} lifts this limit |
+| concurrent list reads | signed-in user | {PAGES_MAX}; a search counts as {PAGES_PER_LONG_QUERY} | the read waits | |
+| message changes, and posts of at least {large} | signed-in user, or team webhook | {LARGE_WRITES_MAX} concurrent, and about {large_mb} MB per second | the write waits | |
+| concurrent reads and writes | user | {REQUESTS_OF_USER} | the request waits, then 503 `overloaded` after {turn_wait} | |
+| concurrent file chunks | signed-in user | {CHUNKS_OF_USER} | the transfer waits | |
+| concurrent event replays | user | {FETCHES_OF_USER} | the stream waits | |
+| concurrent lookups of new tokens | IP address | {LOOKUPS_OF_ADDRESS} | the request waits, then 503 `overloaded` after {turn_wait} | at most `gateway.requests_per_second_max` |
+| arrivals | gateway | {ARRIVALS_PER_TICK} users in {arrival_tick}; one while {BACKLOG_MAX} list reads are running | the request waits, then 429 `wait_your_turn` | |
 | waiting arrivals | gateway | {arrivals}; {ARRIVALS_OF_USER} of one user | 429 `wait_your_turn` | at most an eighth of `gateway.connections_max` |
 | memory | token or webhook | {token} | 429 `too_many_requests`; 503 for a webhook | |
-| memory | user, with all tokens | {user} | 429 `too_many_requests` | |
-| memory | address | {stranger}; in an open cluster {token} | 429 `too_many_requests` | |
-| memory | all addresses together | {ADDRESSES_MAX} times that of one; a body up to {free} always passes | 429 `too_many_requests` | |
-| streams and web sockets | gateway | {streams} | 503 `too_many_streams` | three quarters of `gateway.connections_max` |
-| streams and web sockets | signed-in user | {STREAMS_OF_USER}, once half of the gateway's are taken | 503 `too_many_streams` | |
-| requests under way | web socket | {SOCKET_REQUESTS_MAX}, or {socket_requests}; {socket_answers} of answers | the request waits | |
-| password checks under way | gateway | {PASSWORD_HASHES_MAX}; one for each address | the check waits | |
-| wrong passwords | user at one address | {WRONG_OF_USER_AT_ADDRESS} | 429 `too_many_tries`, for up to {login_pause} | |
-| wrong passwords | address | {WRONG_OF_ADDRESS} | the same, unless the user signed in there within {familiar_days} days | |
+| memory | user | {user} | 429 `too_many_requests` | |
+| memory | IP address | {stranger}; without accounts {token} | 429 `too_many_requests` | |
+| memory | all IP addresses | {ADDRESSES_MAX} times the limit of one; a body up to {free} always passes | 429 `too_many_requests` | |
+| streams and WebSockets | gateway | {streams} | 503 `too_many_streams` | three quarters of `gateway.connections_max` |
+| streams and WebSockets | signed-in user | {STREAMS_OF_USER}, once half of the gateway's are taken | 503 `too_many_streams` | |
+| concurrent requests | WebSocket | {SOCKET_REQUESTS_MAX}, or {socket_requests}; {socket_answers} of responses | the request waits | |
+| concurrent password checks | gateway | {PASSWORD_HASHES_MAX}; one per IP address | the check waits | |
+| wrong passwords | user and IP address | {WRONG_OF_USER_AT_ADDRESS} | 429 `too_many_tries`, for up to {login_pause} | |
+| wrong passwords | IP address | {WRONG_OF_ADDRESS} | the same, unless the user signed in there within {familiar_days} days | |
 | wrong passwords | user | {WRONG_OF_USER} | the same, with the same exception | |
 | adding and testing devices | user | {DEVICES} | 429 `too_many_requests` | |
-| steps of single sign-on | address | {SIGN_ONS} | 429 `too_many_requests` | |
-| mails for a lost password | address | {PASSWORD_MAILS} | 429 `too_many_requests` | |
-| unsubscribing from mails | user | {UNSUBSCRIBES} | 429 `too_many_requests` | |
-| joining calls, and rings | user | {CALLS} | 429 `too_many_requests` | |
-| registrations of assistants | address | {REGISTRATIONS} | 429 | |
+| single sign-on requests | IP address | {SIGN_ONS} | 429 `too_many_requests` | |
+| password reset emails | IP address | {PASSWORD_MAILS} | 429 `too_many_requests` | |
+| unsubscribe requests | user | {UNSUBSCRIBES} | 429 `too_many_requests` | |
+| joining calls and ringing people | user | {CALLS} | 429 `too_many_requests` | |
+| assistant registrations | IP address | {REGISTRATIONS} | 429 | |
 | requests to connect an assistant | user | {CONSENTS} | 429 `too_many_requests` | |
-| interactions, views, statuses and ephemeral messages | sender and person | {APP_SIGNALS}; a large one counts several times | 429 | |
-| clients that are counted apart | limit over time | {CLIENTS_MAX} | further clients count as one | |
+| interactions, views, statuses and ephemeral messages | sender and recipient | {APP_SIGNALS}; a large one counts several times | 429 | |
+| tracked clients | rate limit | {CLIENTS_MAX} | further clients count as one | |
 ",
         header = size(limits.header_bytes_max),
         header_timeout = time(Duration::from_millis(limits.header_timeout_ms)),
@@ -181,7 +181,7 @@ pub fn markdown(limits: &ClientLimits, file_bytes_max: u32) -> String {
 
 impl fmt::Display for Quota {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "{} at once, then one in {}", self.burst, time(self.step))
+        write!(formatter, "burst of {}, then one per {}", self.burst, time(self.step))
     }
 }
 
