@@ -1,4 +1,4 @@
-// Starts the page.
+// Starts the web app.
 
 import { keepInstallable } from "./install/app.js";
 import { registerWorker } from "./install/register.js";
@@ -23,7 +23,7 @@ import { watchFocus } from "./views/ui/pointer.js";
 import { watchAim } from "./views/ui/steady.js";
 
 /** A person's card shows their local time, so the first browser sets the zone. */
-function tellTimeZone() {
+function reportTimeZone() {
   if (!isShared() || !sessionPosition() || session.peek()?.time_zone) return;
   import("./views/account/zone.js").then(({ saveBrowserZone }) => saveBrowserZone()).catch(() => {});
 }
@@ -65,7 +65,7 @@ function start() {
   startNotifications();
   keepInstallable();
   registerWorker();
-  confirmed.then(tellTimeZone);
+  confirmed.then(reportTimeZone);
   followLanguage().catch(() => {});
 }
 

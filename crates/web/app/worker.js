@@ -1,6 +1,11 @@
-// The service worker: keeps the files of the page, so that it opens without a network. It also shows pushes.
+// The service worker: keeps the files of the web app, so that it opens without a network. It also shows pushes.
 // A start gets the kept page at once, and the gateway's page is compared with it behind that.
-// The worker keeps no answer of the API. The store keeps the messages, and clears them at sign-out.
+// The worker keeps no response of the API. The store keeps the messages, and clears them at sign-out.
+//
+// The worker keeps all scripts and style sheets of one version, and the languages in use. If the gateway has another
+// version, the web app offers a reload, and the next start waits up to 2.5 s for the gateway. If it sends another
+// content security policy, or a proxy sends its own page, the tab reloads as soon as that loses nothing. The worker
+// does not redirect uploaded files, because the browser must see their own headers.
 
 // The gateway fills in these three.
 const VERSION = "{version}";
@@ -9,11 +14,11 @@ const SCREENS = "{screens}".split(" ");
 
 const CACHE = `page-${VERSION}`;
 const ROOT = `/page/${VERSION}/`;
-/** This entry of the cache says that the gateway no longer answers with the kept page. */
+/** This entry of the cache says that the gateway no longer responds with the kept page. */
 const OUTDATED = `${ROOT}outdated`;
-/** Over HTTP/1.1, a browser has six connections, and the page needs some. */
+/** Over HTTP/1.1, a browser has six connections, and the web app needs some. */
 const DOWNLOADS_MAX = 4;
-/** After this time without an answer, even an outdated page opens. */
+/** After this time without a response, even an outdated page opens. */
 const TIMEOUT_MS = 2500;
 /** A browser lets a worker open a window only for a few seconds after a tap. */
 const ACKNOWLEDGE_MS = 4000;
@@ -22,7 +27,7 @@ const WARNING_TAG = "@session";
 
 /** @typedef {Event & { waitUntil(work: Promise<unknown>): void }} WorkerEvent */
 /**
- * @typedef {WorkerEvent & { request: Request, resultingClientId: string, respondWith(answer: Promise<Response>): void }}
+ * @typedef {WorkerEvent & { request: Request, resultingClientId: string, respondWith(response: Promise<Response>): void }}
  *   RequestEvent
  */
 /** @typedef {{ id: string, focused: boolean, focus(): Promise<unknown>, postMessage(message: unknown): void }} Tab */
@@ -37,11 +42,11 @@ const scope = /** @type {Scope} */ (/** @type {unknown} */ (globalThis));
 const checks = new Map();
 
 /**
- * During an upgrade, another gateway may answer with another version. It forbids to keep that answer.
- * @param {Response} answer
+ * During an upgrade, another gateway may respond with another version. It forbids to keep that response.
+ * @param {Response} response
  */
-function isOfThisVersion(answer) {
-  return answer.ok && (answer.headers.get("Cache-Control") ?? "").includes("immutable");
+function isOfThisVersion(response) {
+  return response.ok && (response.headers.get("Cache-Control") ?? "").includes("immutable");
 }
 
 /** @param {string} name of a file of this version */
@@ -50,12 +55,12 @@ async function keep(name) {
   const address = ROOT + name;
   if (await cache.match(address, { ignoreVary: true })) return;
 
-  const answer = await fetch(address);
-  if (!isOfThisVersion(answer)) throw new Error(`${address} is not available.`);
-  await cache.put(address, answer);
+  const response = await fetch(address);
+  if (!isOfThisVersion(response)) throw new Error(`${address} is not available.`);
+  await cache.put(address, response);
 }
 
-/** The page also opens without it, in English. @param {string} tag */
+/** The web app also opens without it, in English. @param {string} tag */
 const keepLanguage = (tag) => keep(`languages/${tag}.json`).catch(() => {});
 
 /** The languages that earlier versions have kept. No page may be open to name them. */
@@ -105,8 +110,8 @@ async function keepPage(page) {
   await cache.delete(OUTDATED);
 }
 
-/** Null without an answer. A proxy answers 5xx for a dead gateway. @param {Promise<Response>} asked */
-const ofGateway = (asked) => asked.then((answer) => answer.status < 500 ? answer : null, () => null);
+/** Null without a response. A proxy responds 5xx for a dead gateway. @param {Promise<Response>} asked */
+const ofGateway = (asked) => asked.then((response) => response.status < 500 ? response : null, () => null);
 
 /** @param {Response} page */
 const policyOf = (page) => page.headers.get("Content-Security-Policy");
@@ -117,11 +122,11 @@ const policyOf = (page) => page.headers.get("Content-Security-Policy");
  * @param {Response} kept @param {Promise<Response | null>} answered
  */
 async function check(kept, answered) {
-  const answer = await answered;
-  if (!answer) return false;
+  const response = await answered;
+  if (!response) return false;
 
-  await keepPage(answer);
-  return policyOf(answer) !== policyOf(kept);
+  await keepPage(response);
+  return policyOf(response) !== policyOf(kept);
 }
 
 /** @param {RequestEvent} event */
@@ -133,9 +138,9 @@ async function screen(event) {
   if (!kept || isOutdated) {
     /** @type {Promise<null>} */
     const late = new Promise((resolve) => setTimeout(resolve, TIMEOUT_MS, null));
-    const answer = await Promise.race([answered, late]);
-    if (answer) event.waitUntil(keepPage(answer.clone()));
-    if (answer || !kept) return answer ?? asked;
+    const response = await Promise.race([answered, late]);
+    if (response) event.waitUntil(keepPage(response.clone()));
+    if (response || !kept) return response ?? asked;
   }
 
   const checking = check(kept, answered);
@@ -145,7 +150,7 @@ async function screen(event) {
 }
 
 /** The tab asks, because it would miss a message that comes before its script runs. @param {Tab} tab */
-async function tellCheck(tab) {
+async function reportCheck(tab) {
   const checking = checks.get(tab.id);
   checks.delete(tab.id);
   if (await checking) tab.postMessage({ mustReload: true });
@@ -155,12 +160,12 @@ async function tellCheck(tab) {
 async function file(event) {
   const kept = await findKept(event.request);
   if (kept) return kept;
-  const answer = await fetch(event.request);
-  if (isOfThisVersion(answer)) {
-    const copy = answer.clone();
+  const response = await fetch(event.request);
+  if (isOfThisVersion(response)) {
+    const copy = response.clone();
     event.waitUntil(caches.open(CACHE).then((cache) => cache.put(event.request, copy)));
   }
-  return answer;
+  return response;
 }
 
 /** @param {string} path */
@@ -175,10 +180,10 @@ function isScreen(path) {
 async function tidy(kept) {
   const shown = await scope.registration.getNotifications();
   if (!shown.length && !kept) return;
-  const answer = await fetch("/v1/inbox/summary", { signal: AbortSignal.timeout(10_000) }).catch(() => null);
-  if (!answer?.ok) return;
+  const response = await fetch("/v1/inbox/summary", { signal: AbortSignal.timeout(10_000) }).catch(() => null);
+  if (!response?.ok) return;
   /** @type {{ items: { channel: string }[], has_more: boolean }} */
-  const { items, has_more } = await answer.json();
+  const { items, has_more } = await response.json();
   const isRead = (/** @type {Notification} */ { tag, data }) =>
     tag !== kept && data?.arrived && !has_more && !items.some(({ channel }) => channel === tag);
   shown.filter(isRead).forEach((one) => one.close());
@@ -225,11 +230,11 @@ async function openTapped(notification) {
   await (tab ? tab.focus() : scope.clients.openWindow(path));
 }
 
-/** If the alert still fires afterwards, the page opens, so that the user learns of it. @param {Notification} notification */
+/** If the alert still fires afterwards, the web app opens, so that the user learns of it. @param {Notification} notification */
 async function acknowledge(notification) {
   const options = { method: "POST", signal: AbortSignal.timeout(ACKNOWLEDGE_MS) };
-  const outcome = await fetch(notification.data.ring.acknowledge, options).then((answer) => answer.json()).catch(() =>
-    null
+  const outcome = await fetch(notification.data.ring.acknowledge, options).then((response) => response.json()).catch(
+    () => null,
   );
   if (["acknowledged", "resolved"].includes(outcome?.state)) notification.close();
   else await openTapped(notification);
@@ -249,7 +254,7 @@ async function subscribeAgain() {
 /** @param {{ data: { language?: string, hasStarted?: boolean, isOld?: boolean } | null, source: Tab }} event */
 function hearTab({ data, source }) {
   if (data?.language) return keepLanguage(data.language);
-  if (data?.hasStarted) return tellCheck(source);
+  if (data?.hasStarted) return reportCheck(source);
   return data?.isOld ? markOutdated() : tidy();
 }
 

@@ -7,7 +7,7 @@ const PUSH = { title: "Ada", body: "hi", tag: "general", data: { arrived: "2", p
 
 const RING = { ...PUSH, tag: "alert-1", data: { path: "/ring#T", ring: { acknowledge: "/v1/rings/T", label: "Ack" } } };
 
-/** A new worker, as a function that sends it an event. That gives the number on the icon, the opened path and the answer. */
+/** A new worker, as a function that sends it an event. That gives the number on the icon, the opened path and the response. */
 function startWorker({ showNotification, notifications = [], fetch, caches }) {
   const [listeners, seen] = [{}, {}];
   const globals = {

@@ -4,7 +4,7 @@ import { newRoot } from "./document.js";
 import { settle } from "./gateway.js";
 import { link } from "../app/api/client.js";
 
-/** All that the page has done since `reset`, and the browser's and the server's next answers. */
+/** All that the web app has done since `reset`, and the browser's and the server's next responses. */
 export const world = {};
 
 let now = 1_000_000;
@@ -33,7 +33,7 @@ export async function pass(ms = 0) {
 }
 
 class Peer {
-  /** The page's messages. */
+  /** The web app's messages. */
   told = [];
   senders = [];
   channel = { send: (text) => this.told.push(JSON.parse(text)) };

@@ -1,4 +1,4 @@
-// For unit tests: a gateway in memory. The test decides when each request runs, and when answers and events arrive.
+// For unit tests: a gateway in memory. The test decides when each request runs, and when responses and events arrive.
 
 import "./storage.js";
 import { link } from "../app/api/client.js";

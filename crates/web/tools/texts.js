@@ -1,4 +1,4 @@
-// Collects the texts of the page and of the gateway's pushes and mails into `app/languages/en.json`, and removes
+// Collects the texts of the web app and of the gateway's pushes and mails into `app/languages/en.json`, and removes
 // dead keys from the translations. With `--where`, it only prints each text with its place.
 
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";

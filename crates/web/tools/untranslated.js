@@ -1,4 +1,4 @@
-// Two lints for the page. `texts/untranslated` finds literals that look like text for people outside `t` and its
+// Two lints for the web app. `texts/untranslated` finds literals that look like text for people outside `t` and its
 // relatives. `texts/call` checks that such a call has plain texts, and a value for each placeholder and tag.
 
 /** The positions of the texts among the arguments. The values follow them. */

@@ -8,21 +8,21 @@ import { backOff, isWorthWaiting, newKey, sendWithRetries } from "./retry.js";
 
 /**
  * @template [T=any]
- * @typedef {{ status: number, body: T, copies?: number, retryAfter?: number }} Answer
+ * @typedef {{ status: number, body: T, copies?: number, retryAfter?: number }} ApiResponse
  */
 /**
- * `timeoutMs` replaces `ANSWER_MS` for a slow request, which then goes over HTTP.
+ * `timeoutMs` replaces `TIMEOUT_MS` for a slow request, which then goes over HTTP.
  * @typedef {{ key?: string, body?: unknown, signal?: AbortSignal, timeoutMs?: number }} Options
  */
 /**
  * Sends one request. The status tells whether the body is the route's response or a problem.
  * @typedef {<Method extends string, Path extends string>(
  *   method: Method, path: KnownPath<Method, Path>, options?: Options
- * ) => Promise<Answer<ResponseOf<Method, Path> & Partial<Problem>>>} Ask
+ * ) => Promise<ApiResponse<ResponseOf<Method, Path> & Partial<Problem>>>} Ask
  */
-/** @typedef {(method: string, path: string, options: Options) => Promise<Answer> | undefined} Carrier */
+/** @typedef {(method: string, path: string, options: Options) => Promise<ApiResponse> | undefined} Carrier */
 
-export const ANSWER_MS = 20_000;
+export const TIMEOUT_MS = 20_000;
 const WRITE_ATTEMPTS = 4;
 
 /** The store fills this in. `carrier` returns nothing for a request that it leaves to HTTP. */
@@ -35,24 +35,24 @@ export const link = {
   onUnauthorized() {},
 };
 
-/** The origin of the machine at which the page goes on, or "" while it uses its own address. */
+/** The origin of the machine at which the web app goes on, or "" while it uses its own address. */
 export const machine = state("");
 
-/** The address of a path for an element. Its view is drawn again when the page changes the machine. @param {string} path */
+/** The address of a path for an element. Its view is drawn again when the web app changes the machine. @param {string} path */
 export const urlOf = (path) => machine.value + path;
 
-/** These endpoints set cookies, which must belong to the page's own name. */
+/** These endpoints set cookies, which must belong to the web app's own name. */
 const SETS_COOKIE = /^\/v1\/(sso|password|team\/join)$/;
 
 /** `fetch` at the present machine, with that machine's cookie. @param {string} path @param {RequestInit} options */
 export const fetchHere = (path, options) =>
   fetch((SETS_COOKIE.test(path) ? "" : machine.peek()) + path, { credentials: "include", ...options });
 
-/** A refusal, or status 0 for no answer. The message is a sentence for the user. */
+/** A refusal, or status 0 for no response. The message is a sentence for the user. */
 export class ApiError extends Error {
-  /** @param {{ status: number, body: { code?: string, detail?: string } } | null} [answer] none if none has come */
-  constructor(answer) {
-    const { status = 0, body = {} } = answer ?? {};
+  /** @param {{ status: number, body: { code?: string, detail?: string } } | null} [response] none if none has come */
+  constructor(response) {
+    const { status = 0, body = {} } = response ?? {};
     super(sentence(explain(body) ?? withoutDetail(status)));
     this.status = status;
     this.code = body.code;
@@ -71,7 +71,7 @@ const withoutDetail = (status) =>
 let refusals;
 if (language !== "en") import("./refusals.js").then((code) => refusals = code, () => {});
 
-/** A refusal in the page's language. In English, that is its `detail`. @param {{ code?: string, detail?: string }} body */
+/** A refusal in the web app's language. In English, that is its `detail`. @param {{ code?: string, detail?: string }} body */
 export function explain({ code, detail }) {
   if (code && detail && refusals) return refusals.word(code, detail);
 
@@ -104,7 +104,7 @@ export function withQuery(path, query) {
 }
 
 /**
- * The JSON of an answer. Every refusal of Lockstep has a `code` and a `detail`, so any other one comes from a proxy.
+ * The JSON of a response. Every refusal of Lockstep has a `code` and a `detail`, so any other one comes from a proxy.
  * @param {number} status
  * @param {string} text
  * @returns {any}
@@ -115,7 +115,7 @@ export function bodyOf(status, text) {
   try {
     body = JSON.parse(text) ?? {};
   } catch {
-    // The answer is empty, or the page of a proxy.
+    // The response is empty, or the page of a proxy.
   }
   if (status < 400 || status >= 500 || (body.code && body.detail)) return body;
   const detail = status === 413
@@ -126,33 +126,33 @@ export function bodyOf(status, text) {
   return { detail };
 }
 
-/** Names the page's user, because another tab may have put somebody else into the cookie. */
+/** Names the web app's user, because another tab may have put somebody else into the cookie. */
 export const userHeaders =
   () => /** @type {Record<string, string>} */ (link.user ? { "Lockstep-User": link.user } : {});
 
 /**
  * A `Blob` is sent as it is, and any other body as JSON.
  * @param {string} method @param {string} path @param {Options} options
- * @returns {Promise<Answer>}
+ * @returns {Promise<ApiResponse>}
  */
-async function askAnyPathOverHttp(method, path, { key, body, signal, timeoutMs = ANSWER_MS } = {}) {
+async function askAnyPathOverHttp(method, path, { key, body, signal, timeoutMs = TIMEOUT_MS } = {}) {
   const headers = userHeaders();
   if (key) headers["Idempotency-Key"] = key;
   const isJson = body !== undefined && !(body instanceof Blob);
   if (isJson) headers["Content-Type"] = "application/json";
   const late = AbortSignal.timeout(timeoutMs);
-  const answer = await fetchHere(path, {
+  const response = await fetchHere(path, {
     method,
     headers,
     signal: signal ? AbortSignal.any([signal, late]) : late,
     body: isJson ? JSON.stringify(body) : body,
   });
-  const number = (/** @type {string} */ name) => Number(answer.headers.get(name)) || undefined;
+  const number = (/** @type {string} */ name) => Number(response.headers.get(name)) || undefined;
   return {
-    status: answer.status,
+    status: response.status,
     copies: number("Lockstep-Copies"),
     retryAfter: number("Retry-After"),
-    body: bodyOf(answer.status, await answer.text()),
+    body: bodyOf(response.status, await response.text()),
   };
 }
 
@@ -161,8 +161,8 @@ export const askOverHttp = askAnyPathOverHttp;
 
 let repeat = new AbortController();
 
-/** Ends a request that is safe to repeat: after `ANSWER_MS`, or at `repeatRequests`. */
-export const untilRepeat = () => AbortSignal.any([repeat.signal, AbortSignal.timeout(ANSWER_MS)]);
+/** Ends a request that is safe to repeat: after `TIMEOUT_MS`, or at `repeatRequests`. */
+export const untilRepeat = () => AbortSignal.any([repeat.signal, AbortSignal.timeout(TIMEOUT_MS)]);
 
 /** Sends the waiting requests again, where that is safe. Their connections may lead to a machine that fell silent. */
 export function repeatRequests() {
@@ -171,7 +171,7 @@ export function repeatRequests() {
   waiting.abort();
 }
 
-/** @param {string} method @param {string} path @param {Options} options @returns {Promise<Answer>} */
+/** @param {string} method @param {string} path @param {Options} options @returns {Promise<ApiResponse>} */
 function dispatch(method, path, options) {
   const carried = !options.timeoutMs && link.carrier?.(method, path, options);
   if (carried) return carried;
@@ -187,23 +187,23 @@ function dispatch(method, path, options) {
 }
 
 /**
- * Sends a request once, and gives any answer. It rejects if there is none: a write may then have taken effect.
+ * Sends a request once, and gives any response. It rejects if there is none: a write may then have taken effect.
  * @param {string} method @param {string} path @param {Options} options
  */
 async function askAnyPath(method, path, options = {}) {
   if (link.gate) await link.gate;
-  const answer = await dispatch(method, path, options);
-  if (answer.status === 401 && link.user) link.onUnauthorized();
-  return answer;
+  const response = await dispatch(method, path, options);
+  if (response.status === 401 && link.user) link.onUnauthorized();
+  return response;
 }
 
 /** `askAnyPath` for a path that the type check knows. @type {Ask} */
 export const ask = askAnyPath;
 
-/** @param {Answer | null} answer */
-export function bodyOrThrow(answer) {
-  if (answer && answer.status < 400) return answer.body;
-  throw new ApiError(answer);
+/** @param {ApiResponse | null} response */
+export function bodyOrThrow(response) {
+  if (response && response.status < 400) return response.body;
+  throw new ApiError(response);
 }
 
 /**
@@ -216,9 +216,9 @@ export function bodyOrThrow(answer) {
 export async function get(path, { signal } = {}) {
   return bodyOrThrow(
     await sendWithRetries(async () => {
-      const answer = await askAnyPath("GET", path, { signal }).catch(() => null);
+      const response = await askAnyPath("GET", path, { signal }).catch(() => null);
       signal?.throwIfAborted();
-      return answer;
+      return response;
     }),
   );
 }
@@ -244,7 +244,7 @@ export async function request(method, path, body, retries = {}) {
   const { key = newKey(), attempts = WRITE_ATTEMPTS } = retries;
   // The user is waiting, so `Retry-After` does not lengthen the delay.
   const options = { key, attempts, shouldRetry: isWorthWaiting, wait: (/** @type {number} */ count) => backOff(count) };
-  const answer = await sendWithRetries((key) => askAnyPath(method, path, { key, body }).catch(() => null), options);
+  const response = await sendWithRetries((key) => askAnyPath(method, path, { key, body }).catch(() => null), options);
   retries.key = options.key;
-  return bodyOrThrow(answer);
+  return bodyOrThrow(response);
 }

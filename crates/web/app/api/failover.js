@@ -1,10 +1,10 @@
-// Decides when the page goes on at the name of another machine: its line is lost, or its gateway is slow or cut off.
+// Decides when the web app goes on at the name of another machine: its line is lost, or its gateway is slow or cut off.
 // Firefox needs this, because it waits minutes before it tries the second address of the team's name.
 
 const ASK_EVERY_MS = 5_000;
 const SEARCH_PAUSE_MIN_MS = 250;
 const PAUSE_MAX_MS = 10_000;
-/** A new line gets this long to open, and more if the trouble lasts. */
+/** A new line gets this long to open, and more if the outage lasts. */
 const OPEN_MS = 3_000;
 
 /**
@@ -21,7 +21,7 @@ export class Failover {
   #now = 0;
   #isFit = true;
   /** @type {number | null} */
-  #troubledSince = null;
+  #downSince = null;
   /** Searches overlap, because a silent machine keeps a search open in which all others have declined. */
   #searches = new AbortController();
 
@@ -39,33 +39,33 @@ export class Failover {
       this.#ways.isFit().then((isFit) => this.#isFit = isFit);
     }
     if (line === "live" && this.#isFit) return this.#rest();
-    const troubledMs = now - (this.#troubledSince ??= now);
+    const downMs = now - (this.#downSince ??= now);
     if (now < this.#searchAt) return;
-    this.#searchAt = now + Math.min(PAUSE_MAX_MS, SEARCH_PAUSE_MIN_MS + troubledMs / 8);
-    this.#search(line === "live", troubledMs);
+    this.#searchAt = now + Math.min(PAUSE_MAX_MS, SEARCH_PAUSE_MIN_MS + downMs / 8);
+    this.#search(line === "live", downMs);
   }
 
-  /** @param {boolean} isLive @param {number} troubledMs */
-  async #search(isLive, troubledMs) {
+  /** @param {boolean} isLive @param {number} downMs */
+  async #search(isLive, downMs) {
     const { signal } = this.#searches;
     const origin = await this.#ways.find(signal);
     // During an election all gateways are unfit, and the present one recovers with the others.
     if (origin && isLive && (this.#isFit = await this.#ways.isFit())) return;
-    if (origin && !signal.aborted) this.#move(origin, troubledMs);
+    if (origin && !signal.aborted) this.#move(origin, downMs);
   }
 
   #rest() {
-    if (this.#troubledSince === null) return;
-    this.#troubledSince = null;
+    if (this.#downSince === null) return;
+    this.#downSince = null;
     this.#searchAt = 0;
     this.#endSearches();
   }
 
-  /** @param {string} origin @param {number} troubledMs */
-  #move(origin, troubledMs) {
+  /** @param {string} origin @param {number} downMs */
+  #move(origin, downMs) {
     this.#endSearches();
     this.#isFit = true;
-    this.#searchAt = this.#now + OPEN_MS + Math.min(PAUSE_MAX_MS, troubledMs);
+    this.#searchAt = this.#now + OPEN_MS + Math.min(PAUSE_MAX_MS, downMs);
     this.#ways.move(origin);
   }
 

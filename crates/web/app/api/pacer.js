@@ -22,7 +22,7 @@ export class Pacer {
   /** @param {Event} event */
   add(event) {
     this.#waiting.push(event);
-    // The timers of a hidden page can be a minute late, and its notifications would be, too.
+    // The timers of a hidden tab can be a minute late, and its notifications would be, too.
     if (document.hidden || this.#waiting.length >= BATCH_MAX) this.flush();
     else if (!this.#isPaused) this.#flushAndPause();
   }

@@ -138,7 +138,7 @@ const WITH_DETAIL = {
 
 /** @param {string} code @param {string} detail */
 export function word(code, detail) {
-  // The page itself makes this refusal, in its own language.
+  // The web app itself makes this refusal, in its own language.
   if (code === "cancelled") return detail;
   const sentence = WITH_DETAIL[code] ?? t("The server refused it.");
   return COMPLETE[code] ?? t("{sentence} ({detail})", { sentence, detail });

@@ -1,5 +1,5 @@
 // Decides when a socket is dead. A machine without power closes no connection, so only its silence shows it.
-// While somebody looks at the page or waits for an answer, a quiet socket gets a probe, which must be answered soon.
+// While somebody looks at the web app or waits for a response, a quiet socket gets a probe, which must be answered soon.
 
 const QUIET_MS = 1_250;
 const TIMEOUT_MS = 1_500;
@@ -16,7 +16,7 @@ export class Silence {
   #endedAt = -Infinity;
   /** @type {number | null} */
   #probedAt = null;
-  /** It doubles with each end. On a slow link, a large answer may take longer than the first one. */
+  /** It doubles with each end. On a slow link, a large response may take longer than the first one. */
   #timeoutMs = TIMEOUT_MS;
 
   /** @param {number} now */

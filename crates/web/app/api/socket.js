@@ -2,17 +2,17 @@
 // position. Some proxies do not pass on web sockets: then the events come as a stream, and requests go over HTTP.
 
 import { t } from "../lib/language.js";
-import { ANSWER_MS, askOverHttp, machine, repeatRequests, withQuery } from "./client.js";
+import { askOverHttp, machine, repeatRequests, TIMEOUT_MS, withQuery } from "./client.js";
 import { Pacer } from "./pacer.js";
 import { endPauses, isTransient } from "./retry.js";
 import { Silence } from "./silence.js";
-/** @import { Answer, Options } from "./client.js" */
+/** @import { ApiResponse, Options } from "./client.js" */
 /** @import { Event } from "./types.js" */
 
 const CHECK_EVERY_MS = 250;
 /** A line that has not opened after this time counts as lost. */
 const OPEN_MS = 1_000;
-const TROUBLE_AFTER_MS = 2_000;
+const OUTAGE_AFTER_MS = 2_000;
 const PAUSE_FIRST_MS = 100;
 const PAUSE_MIN_MS = 500;
 const PAUSE_MAX_MS = 10_000;
@@ -30,7 +30,7 @@ const SIGNALS = [
 /** These endpoints carry bytes or set cookies. */
 const HTTP_ONLY = /^\/v1\/(session|password|files|pictures|me\/picture|channels\/[^/]+\/files)\b/;
 
-/** @typedef {{ state: "live" | "connecting" | "offline", isTroubled: boolean, isJoined?: boolean }} Status */
+/** @typedef {{ state: "live" | "connecting" | "offline", isDown: boolean, isJoined?: boolean }} Status */
 /**
  * @typedef {object} Listener
  * @property {(event: Event) => void} event
@@ -39,7 +39,7 @@ const HTTP_ONLY = /^\/v1\/(session|password|files|pictures|me\/picture|channels\
  * @property {(key: string) => void} gap Events of this channel may be missing, unless the user has joined it.
  * @property {(status: Status) => void} status
  * @property {(hello: { page?: string, user?: string | null }) => void} hello
- * @property {() => void} untold A busy gateway has refused a setting.
+ * @property {() => void} settingRefused A busy gateway has refused a setting.
  * @property {() => void} signedOut
  */
 
@@ -48,7 +48,7 @@ export class Socket {
   failover = null;
   /** @type {WebSocket | EventSource | null} */
   #line = null;
-  /** @type {Map<number, (answer: Answer | null) => void>} */
+  /** @type {Map<number, (response: ApiResponse | null) => void>} */
   #asked = new Map();
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
@@ -69,10 +69,10 @@ export class Socket {
   /** The channels to follow beside the user's own. Null for all. @type {string[] | null} */
   #channels;
   /** Those that the gateway knows. @type {string[] | null} */
-  #told = null;
+  #followed = null;
   /** The settings that this gateway takes. @type {string[]} */
   #takes = [];
-  /** @type {Set<Promise<Answer>>} */
+  /** @type {Set<Promise<ApiResponse>>} */
   #answers = new Set();
 
   /** @param {Listener} on @param {{ client: string, position: string, channels: string[] | null }} start */
@@ -95,9 +95,9 @@ export class Socket {
   /** A later read of these channels leaves no gap before their events. @param {string[]} channels */
   follow(channels) {
     this.#channels &&= channels;
-    if (!this.#isLive || !this.#told || channels.join() === this.#told.join()) return;
-    if (this.#line instanceof WebSocket) this.#line.send(JSON.stringify({ follow: this.#told = channels }));
-    else if (this.#untold().length) {
+    if (!this.#isLive || !this.#followed || channels.join() === this.#followed.join()) return;
+    if (this.#line instanceof WebSocket) this.#line.send(JSON.stringify({ follow: this.#followed = channels }));
+    else if (this.#unfollowed().length) {
       this.#line?.close();
       this.#wantsStream = true;
       this.#connect();
@@ -105,7 +105,7 @@ export class Socket {
   }
 
   /** Sends a setting, which lasts as long as this line. Gives whether the line takes it. @param {"people" | "presence"} name @param {unknown} value */
-  tell(name, value) {
+  configure(name, value) {
     if (!this.#isLive || !(this.#line instanceof WebSocket) || !this.#takes.includes(name)) return false;
     this.#line.send(JSON.stringify({ [name]: value }));
     return true;
@@ -116,27 +116,27 @@ export class Socket {
     return Promise.allSettled(this.#answers);
   }
 
-  #untold() {
-    return this.#channels?.filter((key) => this.#told && !this.#told.includes(key)) ?? [];
+  #unfollowed() {
+    return this.#channels?.filter((key) => this.#followed && !this.#followed.includes(key)) ?? [];
   }
 
   /**
-   * Sends a request, unless it must go over HTTP. It rejects if no answer comes.
+   * Sends a request, unless it must go over HTTP. It rejects if no response comes.
    * @param {string} method @param {string} path @param {Options} options
-   * @returns {Promise<Answer> | undefined}
+   * @returns {Promise<ApiResponse> | undefined}
    */
   carry(method, path, { key, body }) {
     if (!this.#isLive || !(this.#line instanceof WebSocket) || body instanceof Blob || HTTP_ONLY.test(path)) return;
     const n = ++this.#lastRequest;
     this.#line.send(JSON.stringify({ n, method, path, key, body }));
-    /** @type {Promise<Answer>} */
+    /** @type {Promise<ApiResponse>} */
     const answered = new Promise((resolve, reject) => {
-      const late = setTimeout(() => this.#asked.get(n)?.(null), ANSWER_MS);
-      this.#asked.set(n, (answer) => {
+      const late = setTimeout(() => this.#asked.get(n)?.(null), TIMEOUT_MS);
+      this.#asked.set(n, (response) => {
         clearTimeout(late);
         this.#asked.delete(n);
         this.#answers.delete(answered);
-        if (answer) resolve(answer);
+        if (response) resolve(response);
         else reject(new Error(t("The server is not responding.")));
       });
     });
@@ -146,14 +146,14 @@ export class Socket {
 
   #connect() {
     clearTimeout(this.#timer);
-    this.#told = this.#channels;
+    this.#followed = this.#channels;
     const query = withQuery("", { after: this.#position, signals: this.#client }) +
-      (this.#told ? ["&joined=true", ...this.#told].join("&channel=") : "");
+      (this.#followed ? ["&joined=true", ...this.#followed].join("&channel=") : "");
     const origin = machine.peek() || location.origin;
     const line = this.#wantsStream
       ? new EventSource(`${origin}/v1/events${query}`, { withCredentials: true })
       : new WebSocket(`${origin.replace("http", "ws")}/v1/socket${query}`);
-    const hear = (/** @type {unknown} */ news) => this.#line === line && this.#hear(news);
+    const hear = (/** @type {unknown} */ frame) => this.#line === line && this.#hear(frame);
     this.#line = line;
     this.#silence.hear(Date.now());
     line.onmessage = (/** @type {MessageEvent} */ { data }) => hear(JSON.parse(data));
@@ -170,7 +170,7 @@ export class Socket {
     machine.value = "";
     if (this.#isLive) this.#lostAt = Date.now();
     this.#isLive = this.#wantsStream = false;
-    for (const answer of [...this.#asked.values()]) answer(null);
+    for (const response of [...this.#asked.values()]) response(null);
     this.#failures += 1;
     const isFirst = this.#failures === 1;
     const pause = isFirst ? PAUSE_FIRST_MS : Math.min(PAUSE_MAX_MS, PAUSE_MIN_MS * 2 ** (this.#failures - 2));
@@ -190,11 +190,11 @@ export class Socket {
 
   /** A browser does not say why a socket was refused. */
   async #findOut() {
-    const answer = await askOverHttp("GET", "/v1/cluster?recent=true").catch(() => null);
+    const response = await askOverHttp("GET", "/v1/cluster?recent=true").catch(() => null);
     if (this.#isLive) return;
-    this.#isReachable = answer !== null && ![502, 504].includes(answer.status);
-    if (!answer || !this.#isReachable) return;
-    if (answer.status === 401) return this.#on.signedOut();
+    this.#isReachable = response !== null && ![502, 504].includes(response.status);
+    if (!response || !this.#isReachable) return;
+    if (response.status === 401) return this.#on.signedOut();
     this.#wantsStream = !this.#hadSocket;
   }
 
@@ -202,7 +202,7 @@ export class Socket {
   #checkSilence(line, now) {
     const mayProbe = this.#isLive && line instanceof WebSocket && (!document.hidden || this.#asked.size > 0);
     const next = this.#silence.check(now, mayProbe);
-    // Its answer needs no handler, because any message is a sign of life.
+    // Its response needs no handler, because any message is a sign of life.
     if (next === "probe" && line instanceof WebSocket) {
       line.send(JSON.stringify({ n: ++this.#lastRequest, path: "/healthz" }));
     }
@@ -222,8 +222,8 @@ export class Socket {
     if (this.#line) this.#checkSilence(this.#line, now);
     const isLost = this.#wasSilent || now - this.#lostAt > OPEN_MS;
     this.failover?.check(now, this.#isLive ? "live" : isLost ? "lost" : "opening");
-    if (this.#isLive || now - this.#lostAt < TROUBLE_AFTER_MS) return;
-    this.#on.status({ state: this.#isReachable ? "connecting" : "offline", isTroubled: true });
+    if (this.#isLive || now - this.#lostAt < OUTAGE_AFTER_MS) return;
+    this.#on.status({ state: this.#isReachable ? "connecting" : "offline", isDown: true });
   }
 
   /** @param {any} hello */
@@ -235,11 +235,11 @@ export class Socket {
     this.#isLive = this.#isReachable = true;
     this.#failures = 0;
     this.#takes = hello.takes ?? [];
-    const missed = this.#untold();
+    const missed = this.#unfollowed();
     this.follow(this.#channels ?? []);
     missed.forEach(this.#on.gap);
     this.#on.hello(hello);
-    this.#on.status({ state: "live", isTroubled: false, isJoined: Boolean(this.#told) });
+    this.#on.status({ state: "live", isDown: false, isJoined: Boolean(this.#followed) });
     // Events begin only now, so data that was read before may be stale.
     if (isNew) this.#on.reset();
     if (this.#wasSilent) repeatRequests();
@@ -247,26 +247,26 @@ export class Socket {
     endPauses();
   }
 
-  /** @param {any} news */
-  #hear(news) {
+  /** @param {any} frame */
+  #hear(frame) {
     this.#silence.hear(Date.now());
-    if (news.type === "message_posted") {
-      this.#position = news.id;
-      return this.#pacer.add(news);
+    if (frame.type === "message_posted") {
+      this.#position = frame.id;
+      return this.#pacer.add(frame);
     }
     // Nothing may overtake the messages that wait.
     this.#pacer.flush();
-    if (news.type === "answer" && !news.n && isTransient(news)) this.#on.untold();
-    else if (news.type === "answer") this.#asked.get(news.n)?.({ body: {}, ...news, retryAfter: news.retry_after });
-    else if (news.type === "hello") this.#greet(news);
-    else if (news.type === "signed_out") this.#on.signedOut();
-    else if (SIGNALS.includes(news.type)) this.#on.signal(news);
-    else if (news.type === "position" || news.type === "reset") {
-      this.#position = news.position;
-      if (news.type === "reset") this.#on.reset();
-    } else if (news.type !== "stopping") {
-      this.#position = news.id;
-      this.#on.event(news);
+    if (frame.type === "answer" && !frame.n && isTransient(frame)) this.#on.settingRefused();
+    else if (frame.type === "answer") this.#asked.get(frame.n)?.({ body: {}, ...frame, retryAfter: frame.retry_after });
+    else if (frame.type === "hello") this.#greet(frame);
+    else if (frame.type === "signed_out") this.#on.signedOut();
+    else if (SIGNALS.includes(frame.type)) this.#on.signal(frame);
+    else if (frame.type === "position" || frame.type === "reset") {
+      this.#position = frame.position;
+      if (frame.type === "reset") this.#on.reset();
+    } else if (frame.type !== "stopping") {
+      this.#position = frame.id;
+      this.#on.event(frame);
     }
   }
 }

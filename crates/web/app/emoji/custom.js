@@ -6,7 +6,7 @@ import { normalName } from "../text/emoji-names.js";
 
 /** @import { CustomEmoji } from "../api/types.js" */
 
-/** By name. Undefined until the server has answered, and while it does not know the endpoint. */
+/** By name. Undefined until the server has responded, and while it does not know the endpoint. */
 export const customs = signal(/** @type {Map<string, CustomEmoji> | undefined} */ (undefined));
 
 /** @type {Promise<unknown> | undefined} */

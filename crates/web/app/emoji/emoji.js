@@ -37,7 +37,7 @@ let failedAt = -Infinity;
 /** Loads the table once. It never rejects: after a failure the table stays undefined, and the next call tries again. */
 export function loadEmoji() {
   loading ??= fetch(new URL("./table.json", import.meta.url))
-    .then((answer) => answer.json())
+    .then((response) => response.json())
     .then((categories) => void (emojiTable.value = tableOf(categories)))
     .catch(() => {
       loading = undefined;

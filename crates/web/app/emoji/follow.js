@@ -10,7 +10,7 @@ import { customs } from "./custom.js";
 const PAUSE_MS = 1_000;
 
 let timer = 0;
-/** Reads have numbers, because their answers may overtake each other. */
+/** Reads have numbers, because their responses may overtake each other. */
 let latest = 0;
 let shown = 0;
 
@@ -19,10 +19,10 @@ export async function reloadCustom() {
   timer = 0;
   const own = ++latest;
   /** @type {{ emoji: CustomEmoji[] } | null} */
-  const answer = await getOrNull("/v1/emoji");
-  if (!answer || own < shown) return;
+  const response = await getOrNull("/v1/emoji");
+  if (!response || own < shown) return;
   shown = own;
-  customs.value = new Map(answer.emoji.map((one) => [one.name, one]));
+  customs.value = new Map(response.emoji.map((one) => [one.name, one]));
 }
 
 export function followEmoji() {

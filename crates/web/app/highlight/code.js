@@ -1,4 +1,4 @@
-// Draws code: plain at once, and with colours when the highlighter has answered. The colours move nothing.
+// Draws code: plain at once, and with colours when the highlighter has responded. The colours move nothing.
 
 import { h } from "../lib/dom.js";
 import { useEffect, useState } from "../lib/hooks.js";
@@ -8,7 +8,7 @@ import { LANGUAGES } from "./languages.js";
 
 const KEPT_MAX = 100;
 
-/** Answers by language and code, the oldest first. @type {Map<string, Run[]>} */
+/** Responses by language and code, the oldest first. @type {Map<string, Run[]>} */
 const kept = new Map();
 
 /** @param {string | null | undefined} word */

@@ -1,13 +1,13 @@
-// The worker that runs Prism. It gets code and the names of grammars, and answers with runs of text and their kinds.
+// The worker that runs Prism. It gets code and the names of grammars, and responds with runs of text and their kinds.
 // The gateway serves this file unchanged.
 
 /** @import { Run } from "./code.js" */
 /** @typedef {string | { type: string, alias?: string | string[], content: string | Token | Token[] }} Token */
 
-/** More spans would take the page too long to draw. The rest of the code stays plain. */
+/** More spans would take the web app too long to draw. The rest of the code stays plain. */
 const RUNS_MAX = 2_000;
 
-/** The page's kinds, and Prism's types of tokens for each. */
+/** The web app's kinds, and Prism's types of tokens for each. */
 const KINDS = new Map(
   Object.entries({
     comment: "comment prolog doctype coord shebang",

@@ -1,4 +1,4 @@
-// The page as an app: the name under its icon, and the way in which this browser installs it.
+// The web app as an app: the name under its icon, and the way in which this browser installs it.
 
 import { effect, signal } from "../lib/signal.js";
 import { session } from "../store/session.js";
@@ -14,7 +14,7 @@ export const isInstalled = () => matchMedia("(display-mode: standalone)").matche
 const isAppleHandheld = () =>
   /iPhone|iPad/.test(navigator.userAgent) || (/Mac/.test(navigator.userAgent) && navigator.maxTouchPoints > 1);
 
-/** With "prompt", the page can ask the browser. With "guide", only the user can. */
+/** With "prompt", the web app can ask the browser. With "guide", only the user can. */
 export function wayToInstall() {
   if (isInstalled()) return undefined;
   if (offer.value) return "prompt";

@@ -6,7 +6,7 @@ import { connection, isPageOld } from "../store/connection.js";
 import { go } from "../store/router.js";
 import { firstTry } from "../store/session.js";
 
-/** The worker fetches all files of the page. The first screen's own requests go first. */
+/** The worker fetches all files of the web app. The first screen's own requests go first. */
 const DELAY_MS = 1000;
 const RETRY_MS = 30_000;
 const RELOAD_RETRY_MS = 1_000;
@@ -46,18 +46,18 @@ function hearWorker({ data }) {
   if (!data.mustReload) return;
 
   reloadOnce();
-  // A dialog or an upload may hold the page.
+  // A dialog or an upload may hold the web app.
   setInterval(reloadOnce, RELOAD_RETRY_MS);
 }
 
 /** @param {object} message */
-const tellWorker = (message) => navigator.serviceWorker?.controller?.postMessage(message);
+const notifyWorker = (message) => navigator.serviceWorker?.controller?.postMessage(message);
 
 export async function registerWorker() {
   navigator.serviceWorker?.addEventListener("message", hearWorker);
-  tellWorker({ hasStarted: true });
+  notifyWorker({ hasStarted: true });
   // Otherwise the button "Reload" would bring the kept page again.
-  isPageOld.subscribe(() => isPageOld.peek() && tellWorker({ isOld: true }));
+  isPageOld.subscribe(() => isPageOld.peek() && notifyWorker({ isOld: true }));
 
   await firstTry;
   setTimeout(install, DELAY_MS);

@@ -9,8 +9,6 @@ export function dayOf(at) {
   return new Date(Date.UTC(date.getFullYear(), date.getMonth(), date.getDate())).toISOString().slice(0, 10);
 }
 
-export const browserZone = () => Intl.DateTimeFormat().resolvedOptions().timeZone;
-
 export const today = () => dayOf(Date.now());
 
 /** The first moment of a day, in the user's time zone. @param {string} day */

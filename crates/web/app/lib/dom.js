@@ -1,4 +1,8 @@
 // The renderer. It has the signatures of Preact, and makes text nodes of all strings, so nothing is ever read as HTML.
+//
+// Two components make switching conversations cheap. The children of `Scope` keep their elements, but get a fresh state
+// when `of` changes. The children of `Sleep` keep their state and elements, but stop their effects until they wake. The
+// rows of a sleeping list keep their classes, so code that measures elements must skip `.feed.kept`.
 
 import { writeAttributes, writeLive } from "./attributes.js";
 import { release, track, untracked } from "./signal.js";

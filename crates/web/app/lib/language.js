@@ -1,4 +1,4 @@
-// The page's language, and its texts. The English text is the key. `docs/internals/page.md` has the rules for texts.
+// The web app's language, and its texts. The English text is the key. `docs/internals/web-app.md` has the rules for texts.
 // This module waits for the translations, so every other module can translate at its top level.
 
 /** @import { Child } from "./dom.js" */
@@ -30,14 +30,14 @@ async function load() {
   if (tag === PSEUDO) stretch = (await import("./pseudo.js")).stretch;
   else if (tag !== "en") {
     const address = new URL(`../languages/${tag}.json`, import.meta.url);
-    const answer = await fetch(address, { signal: AbortSignal.timeout(TIMEOUT_MS) });
-    if (!answer.ok) return "en";
-    texts = { ...await answer.json() };
+    const response = await fetch(address, { signal: AbortSignal.timeout(TIMEOUT_MS) });
+    if (!response.ok) return "en";
+    texts = { ...await response.json() };
   }
   return tag;
 }
 
-/** The language that the page shows. It changes only with a reload. */
+/** The language that the web app shows. It changes only with a reload. */
 export const language = await load().catch(() => "en");
 if (root) root.lang = language;
 

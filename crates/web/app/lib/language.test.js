@@ -3,13 +3,13 @@ import { test } from "node:test";
 import { listed, plural, rich, richPlural, t } from "./language.js";
 import { stretch } from "./pseudo.js";
 
-/** Loads the module anew, in a browser whose server gives `answer`. */
-async function inBrowser(languages, answer) {
+/** Loads the module anew, in a browser whose server gives `response`. */
+async function inBrowser(languages, response) {
   const { fetch } = globalThis;
   globalThis.document = { documentElement: {} };
   Object.defineProperty(navigator, "languages", { value: languages, configurable: true });
   Object.defineProperty(globalThis, "localStorage", { value: null, configurable: true });
-  globalThis.fetch = () => Promise.resolve(answer);
+  globalThis.fetch = () => Promise.resolve(response);
   return await import(`./language.js?${languages}`).finally(() => globalThis.fetch = fetch);
 }
 

@@ -1,11 +1,11 @@
 // Loads code and style sheets that are no part of the first load.
 //
-// A browser may remember a failed import until the next reload. So a page that is offline and has no worker waits for
-// the gateway before it imports. A failed download is repeated once, when the gateway answers. After that, the page
+// A browser may remember a failed import until the next reload. So a tab that is offline and has no worker waits for
+// the gateway before it imports. A failed download is repeated once, when the gateway responds. After that, the web app
 // counts as incomplete, and only a reload helps.
 
 import { t } from "./language.js";
-import { answers, isOffline, untilAnswer } from "./network.js";
+import { isOffline, isReachable, untilOnline } from "./network.js";
 import { signal, untracked } from "./signal.js";
 
 /** Whether some code has failed to load. */
@@ -36,7 +36,7 @@ function addSheet(path) {
 
 /** @param {string} path */
 async function repeatSheet(path) {
-  await untilAnswer();
+  await untilOnline();
   if (!await addSheet(path)) sheets.delete(path);
 }
 
@@ -51,12 +51,12 @@ export function loadSheet(path) {
 
 /** @template T @param {() => Promise<T>} load */
 async function loadWithRetries(load) {
-  if (mayFail()) await untilAnswer();
+  if (mayFail()) await untilOnline();
   try {
     return await load();
   } catch (error) {
     if (!isFailedImport(error)) throw error;
-    await untilAnswer();
+    await untilOnline();
     return load();
   }
 }
@@ -86,11 +86,11 @@ export function lazy(load, ...paths) {
 
 /** For a click, which must not take effect minutes later. Gives undefined after a failure. @template T @param {() => Promise<T>} load */
 export async function loadNow(load) {
-  if (mayFail() && !await answers()) return undefined;
+  if (mayFail() && !await isReachable()) return undefined;
   return load().catch(() => void (isIncomplete.value = true));
 }
 
-/** Marks the page as incomplete after a failed import, and gives the sentence for it. @param {unknown} error */
+/** Marks the web app as incomplete after a failed import, and gives the sentence for it. @param {unknown} error */
 export function noteFailedImport(error) {
   if (!isFailedImport(error)) return undefined;
 
@@ -98,10 +98,10 @@ export function noteFailedImport(error) {
   return t("This did not load. Check your connection, and try again.");
 }
 
-/** Calls `tell` for each failed import that no code has handled, such as that of a dialog. @param {(text: string) => void} tell */
-export function onFailedImport(tell) {
+/** Calls `report` for each failed import that no code has handled, such as that of a dialog. @param {(text: string) => void} report */
+export function onFailedImport(report) {
   addEventListener("unhandledrejection", ({ reason }) => {
     const text = noteFailedImport(reason);
-    if (text) tell(text);
+    if (text) report(text);
   });
 }

@@ -3,17 +3,17 @@
 import { signal } from "./signal.js";
 
 const PAUSE_MS = 3_000;
-const ANSWER_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 
-/** The store sets this while the gateway does not answer. */
+/** The store sets this while the gateway does not respond. */
 export const isCut = signal(false);
 const isAwaited = signal(false);
 
 export const isOffline = () => isCut.value || isAwaited.value;
 
-/** Asks the page's own address, from which its files come. This does not reach the primary. */
-export const answers = () =>
-  fetch("/healthz", { signal: AbortSignal.timeout(ANSWER_MS) }).then(({ status }) => status < 500, () => false);
+/** Asks the web app's own address, from which its files come. This does not reach the primary. */
+export const isReachable = () =>
+  fetch("/healthz", { signal: AbortSignal.timeout(TIMEOUT_MS) }).then(({ status }) => status < 500, () => false);
 
 /** @returns {Promise<void>} */
 function nextChance() {
@@ -34,7 +34,7 @@ function nextChance() {
 let waiting;
 
 async function wait() {
-  while (!await answers()) {
+  while (!await isReachable()) {
     isAwaited.value = true;
     await nextChance();
   }
@@ -43,5 +43,5 @@ async function wait() {
   waiting = undefined;
 }
 
-/** Resolves when the gateway has answered. All callers share the requests. */
-export const untilAnswer = () => waiting ??= wait();
+/** Resolves when the gateway has responded. All callers share the requests. */
+export const untilOnline = () => waiting ??= wait();

@@ -1,4 +1,4 @@
-// The page reloads by itself only if that loses nothing, and never in a loop.
+// The web app reloads by itself only if that loses nothing, and never in a loop.
 
 const RELOADED_AT = "lockstep:reloaded-at";
 const APART_MIN_MS = 300_000;
@@ -6,7 +6,7 @@ const APART_MIN_MS = 300_000;
 /** @type {Set<symbol>} */
 const holds = new Set();
 
-/** Keeps the page from reloading by itself. Gives the release, which may be called twice. @returns {() => void} */
+/** Keeps the web app from reloading by itself. Gives the release, which may be called twice. @returns {() => void} */
 export function holdReload() {
   const hold = Symbol();
   holds.add(hold);

@@ -1,11 +1,11 @@
-// Times and days, as the page writes them.
+// Times and days, as the web app writes them.
 
 import { language, locale, t } from "./language.js";
 import { signal } from "./signal.js";
 
 /** @typedef {Date | string | number} Moment */
 
-/** English also serves people whose language the page lacks, so its clock follows any language of the browser. */
+/** English also serves people whose language the web app lacks, so its clock follows any language of the browser. */
 export const clockLocale = language === "en" ? undefined : locale;
 
 /** The user's choice of a 12-hour or a 24-hour clock. Without one, the locale decides. */
@@ -57,3 +57,5 @@ export const showSince = (at) => (isSameDay(at, Date.now()) ? showClock(at) : sh
 
 /** @param {number} ms @returns {Promise<void>} */
 export const sleep = (ms) => new Promise((wake) => setTimeout(wake, ms));
+
+export const browserZone = () => Intl.DateTimeFormat().resolvedOptions().timeZone;

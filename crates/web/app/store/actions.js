@@ -24,7 +24,7 @@ const defineChange = (name, { guess, ...kind }) =>
     ...kind,
     subject: ({ id, name = "" }) => `${id}:${name}`,
     show: (change, ended) => withOptimisticUpdate(change.id, (message) => guess(message, change), () => ended),
-    // The answer may be older than an event.
+    // The response may be older than an event.
     settle: ({ id }) => reread(id),
   });
 
@@ -83,8 +83,8 @@ export const react = ({ id }, name, isOn) => setReaction({ id, name, isOn });
 export async function toggleReaction(message, name) {
   const old = reactionOf(message, name);
   const isOn = !old?.users.includes(me());
-  const answer = await react(message, name, isOn);
-  const now = answer && reactionOf(answer.message, name);
+  const response = await react(message, name, isOn);
+  const now = response && reactionOf(response.message, name);
   if (isOn && now && !now.users.includes(me()) && now.count === old?.count) await react(message, name, false);
 }
 
@@ -97,7 +97,7 @@ export function editMessage({ id }, body) {
     try {
       await request("PATCH", `/v1/messages/${id}`, body, { attempts: EDIT_ATTEMPTS });
     } catch (error) {
-      // A request without an answer may have taken effect.
+      // A request without a response may have taken effect.
       reread(id);
       throw error;
     }

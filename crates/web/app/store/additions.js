@@ -12,8 +12,8 @@ import { isShared, me } from "./session.js";
 export const additions = signal(/** @type {Addition[]} */ ([]));
 
 const load = coalesced(async () => {
-  const answer = isShared() && await getOrNull("/v1/inbox/additions");
-  if (answer) additions.value = answer.additions;
+  const response = isShared() && await getOrNull("/v1/inbox/additions");
+  if (response) additions.value = response.additions;
 });
 
 /** After a failure, the next read brings the addition back. @param {string} key */

@@ -2,6 +2,9 @@
 //
 // Each costs one request, which is never repeated. It marks nothing as seen, and the snapshot leaves it out.
 // The timeline then follows the events like any other, so it also ends with the user's access.
+//
+// A mention of a whole channel does not count, because all members would ask at once. Prefetching pauses for 60 s after
+// a failure, and after the gateway has made the web app wait for admission.
 
 import { ask, bodyOrThrow, channelApi } from "../api/client.js";
 import { isTransient } from "../api/retry.js";
@@ -37,9 +40,9 @@ const mayFetch = () => connection.peek().state === "live" && Date.now() - busyAt
 
 /** Like `get`, without its retries. @type {typeof get} */
 async function getOnce(path) {
-  const answer = await ask("GET", path).catch(() => null);
-  if (isTransient(answer)) busyAt = Date.now();
-  return bodyOrThrow(answer);
+  const response = await ask("GET", path).catch(() => null);
+  if (isTransient(response)) busyAt = Date.now();
+  return bodyOrThrow(response);
 }
 
 /** @param {Timeline} timeline */
@@ -97,7 +100,7 @@ function fetchMentions() {
   }
 }
 
-/** Call it before the first answer about the session, which tells whether the gateway is busy. */
+/** Call it before the first response about the session, which tells whether the gateway is busy. */
 export function startFetchingAhead() {
   isWaiting.subscribe(() => busyAt = Date.now());
 

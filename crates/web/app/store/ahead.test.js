@@ -35,11 +35,11 @@ async function mention(keys, reason = "mention") {
 }
 
 /** Gives the number of requests. */
-async function answerAll(answer) {
+async function answerAll(response) {
   let count = 0;
   for (await settle(); gateway.requests.length; count += 1) {
     assert.deepEqual(gateway.requests.map(({ method }) => method), ["GET"]);
-    await gateway.requests[0].answer(answer);
+    await gateway.requests[0].answer(response);
   }
   return count;
 }

@@ -1,7 +1,10 @@
 // The rings of the user, the numbers of open alerts, and the actions on an alert. It is no part of the first load.
 //
-// The page gets the events of an alert only for the channels that it follows, so it also polls.
+// The web app gets the events of an alert only for the channels that it follows, so it also polls.
 // Rings do not depend on that: `rings_changed` always reaches their person.
+//
+// For channels that the user has not joined, the count in the sidebar can lag by 5 minutes, and the Alerts screen by 30
+// s.
 
 import { getOrNull, request, withQuery } from "../api/client.js";
 import { signal } from "../lib/signal.js";
@@ -74,7 +77,7 @@ export function followAlerts() {
 /** @typedef {"acknowledge" | "snooze" | "resolve" | "escalate"} Act */
 
 /**
- * Nothing is shown before the answer: a person must not take a lost acknowledgement for a stored one.
+ * Nothing is shown before the response: a person must not take a lost acknowledgement for a stored one.
  * @param {Alert} alert @param {Act} act @param {number} [seconds] of a snooze @returns {Promise<Alert>}
  */
 export async function actOn({ id, turn, revision }, act, seconds) {

@@ -19,23 +19,23 @@ export const apps = signal(/** @type {AppOffer[] | null} */ (null));
 const ephemerals = signal(/** @type {Ephemeral[]} */ ([]));
 /** The last one that arrived or changed. */
 export const lastEphemeral = signal(/** @type {Ephemeral | null} */ (null));
-/** The last news of a modal. The shell passes each one on. */
-export const viewNews = signal(/** @type {any} */ (null));
+/** The last update of a modal. The shell passes each one on. */
+export const viewUpdate = signal(/** @type {any} */ (null));
 
 /** @type {Promise<boolean> | null} */
 let loading = null;
 let isUsed = false;
 
 async function read() {
-  const answer = await ask("GET", "/v1/commands").catch(() => null);
+  const response = await ask("GET", "/v1/commands").catch(() => null);
   loading = null;
-  if (!answer || isTransient(answer)) return false;
-  const next = answer.body.apps ?? [];
+  if (!response || isTransient(response)) return false;
+  const next = response.body.apps ?? [];
   if (JSON.stringify(next) !== JSON.stringify(apps.peek())) apps.value = next;
   return true;
 }
 
-/** Tells whether the server has answered. */
+/** Tells whether the server has responded. */
 export function loadApps() {
   isUsed = true;
   return loading ??= read();
@@ -62,15 +62,17 @@ export const shortcutsOf = (type) =>
 export const allCommands = () => (apps.value ?? []).flatMap((app) => app.commands.map((one) => ({ ...one, app })));
 
 /**
- * Waits for the app's answer, or throws. It never retries, because the app may have acted.
+ * Waits for the app's response, or throws. It never retries, because the app may have acted.
  * @param {string} type @param {object} fields @returns {Promise<import("../api/types.js").InteractionResult>}
  */
 export async function interact(type, fields) {
   // The server's 401 would reload the page.
   if (!session.peek()?.account) throw new Error(t("Apps work only for people with an account. Ask for an invitation."));
-  const answer = await ask("POST", "/v1/interactions", { body: { client: CLIENT, type, ...fields } }).catch(() => null);
-  if (answer?.status !== 200) throw new ApiError(answer);
-  return answer.body;
+  const response = await ask("POST", "/v1/interactions", { body: { client: CLIENT, type, ...fields } }).catch(() =>
+    null
+  );
+  if (response?.status !== 200) throw new ApiError(response);
+  return response.body;
 }
 
 /** @param {AppShortcut & { app: AppOffer }} shortcut @param {string} [message] */
@@ -86,18 +88,18 @@ export function dropEphemeral({ id }) {
   ephemerals.value = ephemerals.peek().filter((one) => one.id !== id);
 }
 
-/** Its id is a time in seconds, like the id of a message. @param {Ephemeral} news */
-function hearEphemeral(news) {
-  const added = { ...news, posted_at: new Date(Number(news.id) * 1000).toISOString() };
-  ephemerals.value = [...ephemerals.peek().filter((one) => one.id !== news.id), added].slice(-EPHEMERALS_MAX);
+/** Its id is a time in seconds, like the id of a message. @param {Ephemeral} update */
+function hearEphemeral(update) {
+  const added = { ...update, posted_at: new Date(Number(update.id) * 1000).toISOString() };
+  ephemerals.value = [...ephemerals.peek().filter((one) => one.id !== update.id), added].slice(-EPHEMERALS_MAX);
   lastEphemeral.value = added;
 }
 
-/** @type {Record<string, ((news: any) => void) | undefined>} */
+/** @type {Record<string, ((update: any) => void) | undefined>} */
 export const APP_SIGNALS = {
   ephemeral: hearEphemeral,
   ephemeral_deleted: dropEphemeral,
-  view: (news) => viewNews.value = news,
+  view: (update) => viewUpdate.value = update,
   apps_changed: refreshApps,
 };
 

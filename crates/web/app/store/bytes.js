@@ -1,4 +1,4 @@
-// Files in the browser's IndexedDB, by key. The page also works without it, so no function here rejects.
+// Files in the browser's IndexedDB, by key. The web app also works without it, so no function here rejects.
 
 const DATABASE = "lockstep-unsent";
 const STORE = "files";

@@ -1,4 +1,4 @@
-// The running calls, and the one that this page is in. `views/call` has all the rest, and loads on demand.
+// The running calls, and the one that this tab is in. `views/call` has all the rest, and loads on demand.
 
 import { signal, Table } from "../lib/signal.js";
 import { coalesced } from "./batch.js";
@@ -18,11 +18,11 @@ const SEAT = "call-seat";
 export const calls = new Table();
 /** "off", "built_in", or the address of another service. */
 export const callService = signal("off");
-/** The conversation whose call this page is in, or "". */
+/** The conversation whose call this tab is in, or "". */
 export const callHere = signal("");
 /** Whether that conversation shows the call instead of its messages. */
 export const isStageOpen = signal(false);
-/** Whether the page has something to show about calls: its own one, or a ring. */
+/** Whether the web app has something to show about calls: its own one, or a ring. */
 export const isCallNear = signal(false);
 
 let changes = 0;

@@ -3,6 +3,8 @@
 // Only this module asks the browser for one, so `captures` is complete, and the shell shows it on every screen.
 // A capture ends with its owner's signal, with its device, with `endCaptures`, and with the page.
 // A device that the browser grants after that end is closed at once.
+//
+// A call, a device check and a recording never run together, because an iPhone silences the earlier capture.
 
 import { holdReload } from "../lib/reload.js";
 import { signal } from "../lib/signal.js";
@@ -23,7 +25,7 @@ const ends = new Set();
 /** For a change inside a track. */
 const announce = () => void (captures.value = [...captures.peek()]);
 
-/** Whether a switch, the system or a phone call has muted a microphone. The page cannot undo that. @param {MediaStreamTrack | null} track */
+/** Whether a switch, the system or a phone call has muted a microphone. The web app cannot undo that. @param {MediaStreamTrack | null} track */
 export const isSilenced = (track) => captures.value.some((one) => one.track === track && one.track.muted);
 
 /** @param {Source} source @param {MediaTrackConstraints} constraints */

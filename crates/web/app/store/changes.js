@@ -1,6 +1,6 @@
 // Keeps the mirror current, with one call at a time for the sidebar and the inbox together.
 //
-// 1. A caller gets the answer of a request that has left after its call.
+// 1. A caller gets the response of a request that has left after its call.
 // 2. A renewal is the first call after the start or a reset. It also brings the small lists, and checks the kept people.
 // 3. Without an account, or after a refusal, callers get null.
 
@@ -14,7 +14,7 @@ import { expectUnread } from "./unread.js";
 /** @import { ListName, Mirror } from "./mirror.js" */
 
 export const mirror = signal(/** @type {Mirror | null} */ (null));
-/** Counts the answers that were merged. */
+/** Counts the responses that were merged. */
 export const merges = signal(0);
 
 let isRenewalDue = false;
@@ -26,7 +26,7 @@ async function call(isRenewal) {
   const next = await advance(mirror.peek(), people ? { lists: true, ...people.query } : {});
   if (!next) return null;
 
-  // After another reset, this answer may be older than a missed change.
+  // After another reset, this response may be older than a missed change.
   if (!isRenewalDue) people?.learn(next.changes);
   const isWhole = isRenewal || next.changes.whole;
   learnUnread((isWhole ? next.mirror : next.changes).conversations, isWhole);
@@ -48,12 +48,12 @@ export const loadChanges = coalesced(async () => {
 
 export function renew() {
   isRenewalDue = true;
-  const answer = loadChanges();
-  refreshPeople(answer);
-  return answer;
+  const response = loadChanges();
+  refreshPeople(response);
+  return response;
 }
 
-/** The answer of a renewal whose request has not left yet, or null. */
+/** The response of a renewal whose request has not left yet, or null. */
 export const dueRenewal = () => isRenewalDue ? loadChanges() : null;
 
 /** A page of a small list: from a due renewal if that has the list, else from its route. @param {ListName} name */

@@ -15,7 +15,7 @@ import { me } from "./session.js";
  */
 /** @typedef {{ channels: Channel[], total: number, next?: string | null, has_more: boolean }} ChannelPage */
 
-/** Answers leave out what is not set. */
+/** Responses leave out what is not set. */
 const UNSET = {
   title: null,
   topic: null,
@@ -33,7 +33,7 @@ export const channels = new Table();
 /** Keys by new name and by Slack id. @type {Table<string>} */
 const keys = new Table();
 
-/** The keys of the channels that the user has lost while the page was open. @type {Set<string>} */
+/** The keys of the channels that the user has lost while the web app was open. @type {Set<string>} */
 export const lostChannels = new Set();
 
 /** The key of a direct conversation, or of a channel that began as a private one. It is no name to show. @param {string} key */
@@ -57,7 +57,7 @@ export function patchChannel(fields) {
   for (const alias of [next.current_name, next.slack_id]) if (alias) keys.set(alias, next.name);
 }
 
-/** Takes a whole channel from an answer or an event. @param {Channel} whole */
+/** Takes a whole channel from a response or an event. @param {Channel} whole */
 export function learnChannel(whole) {
   lostChannels.delete(whole.name);
   patchChannel({ ...UNSET, ...whole });
@@ -65,8 +65,8 @@ export function learnChannel(whole) {
 
 /** @param {string} key */
 export async function reloadChannel(key) {
-  const answer = await getOrNull(channelApi(key));
-  if (answer) learnChannel(answer.channel);
+  const response = await getOrNull(channelApi(key));
+  if (response) learnChannel(response.channel);
 }
 
 /** Reads a channel with its guests, in place of its plain lookup. @param {string} key @returns {Promise<string[] | null>} */

@@ -1,4 +1,4 @@
-// Creates a reminder or a scheduled message only once, also if the user repeats it after a lost answer and a reload.
+// Creates a reminder or a scheduled message only once, also if the user repeats it after a lost response and a reload.
 
 import { request } from "../api/client.js";
 import { isTransient, KEY_AGE_MAX_MS, newKey } from "../api/retry.js";
@@ -8,7 +8,7 @@ import { me } from "./session.js";
 
 /** @typedef {{ id: string, key: string, at: number }} Creation */
 
-/** Those without an answer, while the cluster knows their keys. */
+/** Those without a response, while the cluster knows their keys. */
 const unanswered = () =>
   read(`creations:${me()}`, /** @type {Creation[]} */ ([])).filter(({ at }) => Date.now() - at < KEY_AGE_MAX_MS);
 
@@ -22,7 +22,7 @@ function keep(id, creation) {
 const digestOf = (text) => [...text].reduce((sum, sign) => Math.imul(sum, 31) + Number(sign.codePointAt(0)) | 0, 0);
 
 /**
- * A POST that adds something each time. If the user repeats it for lack of an answer, it keeps its key.
+ * A POST that adds something each time. If the user repeats it for lack of a response, it keeps its key.
  * @template {string} Path
  * @param {KnownPath<"POST", Path>} path @param {unknown} body
  */

@@ -10,7 +10,7 @@
 /** @typedef {Place & { text: string, revision: unknown, saved_at: string }} Stored */
 /**
  * `list` gives null if the cluster keeps no drafts. `save` gives "conflict", "refused", or the new revision. It throws
- * without an answer.
+ * without a response.
  * @typedef {object} Ports
  * @property {() => Place[]} places Those with a text or a base.
  * @property {(place: Place) => Draft} get
@@ -71,7 +71,7 @@ export class DraftSync {
     this.#isStale = true;
   }
 
-  /** Reads if that is needed, and with `saves` stores the changes. Runs must not overlap. It throws without an answer. @param {boolean} saves */
+  /** Reads if that is needed, and with `saves` stores the changes. Runs must not overlap. It throws without a response. @param {boolean} saves */
   async run(saves) {
     while (this.#isStale || (saves && this.#due.size)) {
       if (this.#isStale) {
@@ -95,7 +95,7 @@ export class DraftSync {
     const byKey = new Map(stored.map((one) => [keyOf(one), one]));
     for (const { channel, thread } of [...stored, ...places().filter((place) => !byKey.has(keyOf(place)))]) {
       const key = keyOf({ channel, thread });
-      // Another tab has saved meanwhile, so the answer may be the older one.
+      // Another tab has saved meanwhile, so the response may be the older one.
       if ((before.get(key) ?? null) !== (now.get(key) ?? null)) this.#isStale = true;
       else this.#learn({ channel, thread: thread ?? undefined }, byKey.get(key));
     }
@@ -123,17 +123,17 @@ export class DraftSync {
     const base = get(place).base ?? NO_BASE;
     this.#due.delete(keyOf(place));
     if (text === base.text && !base.unanswered.length) return;
-    // The save may take effect without an answer. Its text must not count as another device's then.
+    // The save may take effect without a response. Its text must not count as another device's then.
     set(place, { base: { ...base, unanswered: [...new Set([...base.unanswered, text])].slice(-UNANSWERED_MAX) } });
-    const answer = await save(place, text, base.revision).catch((error) => {
+    const response = await save(place, text, base.revision).catch((error) => {
       this.noteChange(place);
       throw error;
     });
-    if (answer === "conflict") {
+    if (response === "conflict") {
       this.noteChange(place);
       this.noteEvent();
     }
-    if (typeof answer === "object") set(place, { base: text ? { text, ...answer, unanswered: [] } : undefined });
-    else set(place, { base: base === NO_BASE || (answer === "refused" && !text) ? undefined : base });
+    if (typeof response === "object") set(place, { base: text ? { text, ...response, unanswered: [] } : undefined });
+    else set(place, { base: base === NO_BASE || (response === "refused" && !text) ? undefined : base });
   }
 }

@@ -13,7 +13,7 @@ class Cluster {
   drafts = new Map();
   revision = 0;
   devices = [];
-  /** Each step lets a request take effect, or gives or loses its answer. */
+  /** Each step lets a request take effect, or gives or loses its response. */
   steps = [];
   loses = () => false;
 
@@ -24,8 +24,8 @@ class Cluster {
     return new Promise((resolve, reject) => {
       const lose = this.loses() && (() => reject(new Error("lost")));
       this.steps.push(() => {
-        const answer = work();
-        this.steps.push(lose || (() => resolve(answer)));
+        const response = work();
+        this.steps.push(lose || (() => resolve(response)));
       });
       if (lose && this.delays) this.steps.push(lose);
     });

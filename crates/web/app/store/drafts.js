@@ -10,7 +10,7 @@ import { withChange } from "./unsent-file.js";
 /** @import { UnsentFile } from "./unsent-file.js" */
 
 /** @typedef {{ channel: string, thread?: string | null }} Place */
-/** What the cluster had at last, and the later saves without an answer. @typedef {{ text: string, revision: unknown, unanswered: string[] }} Base */
+/** What the cluster had at last, and the later saves without a response. @typedef {{ text: string, revision: unknown, unanswered: string[] }} Base */
 /**
  * `files` are of the type `UnsentFile`. `broadcast` also shows a reply in the channel. Both stay on this device.
  * @typedef {{ text: string, files: any[], savedAt: number, broadcast?: boolean, base?: Base }} Draft

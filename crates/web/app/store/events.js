@@ -28,7 +28,7 @@ import {
   setJoined,
 } from "./joined.js";
 import { mayBeForMe, mentionsMe } from "./mentions.js";
-import { hearOfChange, hearOfPiece, hearOfReply, isInChannel } from "./messages.js";
+import { hearOfChange, hearOfChunk, hearOfReply, isInChannel } from "./messages.js";
 import { learnPerson, refreshPerson, UNSET } from "./people.js";
 import {
   confirmed,
@@ -166,9 +166,9 @@ function changesInbox(event) {
 /** @param {Event} event */
 export function hearEvent(event) {
   const { type, message, channel, account } = event;
-  // The cluster was closed after the page was opened.
+  // The cluster was closed after the web app was opened.
   if (isGenerated(message?.channel ?? channel?.name ?? "") && !isShared()) return restart();
-  if (message && type === "message_grown") return hearOfPiece(message);
+  if (message && type === "message_grown") return hearOfChunk(message);
   const heard = { ...event, isArrival: arrivesWith(event) };
   if (message && type === "message_posted") {
     if (event.channel_created) [refreshChannel, resetTimelines].forEach((refresh) => refresh(message.channel));
@@ -181,7 +181,7 @@ export function hearEvent(event) {
     learnPerson({ display_name: null, ...UNSET, ...account });
     // The event does not say whether the account is removed.
     refreshPerson(account.handle);
-    // Without a primary, the session would not tell of a new guest.
+    // Without a primary, the session would not report a new guest.
     if (account.handle === me()) (isGuest() === (account.reach === "guest") ? loadSession : restart)();
   } else if (type === "preferences_changed") loadSession();
   else if (type === "team_changed") loadTeam();

@@ -1,4 +1,4 @@
-// The team's groups of people. The page loads all, because a team has few. A guest sees none.
+// The team's groups of people. The web app loads all, because a team has few. A guest sees none.
 
 import { getOrNull } from "../api/client.js";
 import { signal } from "../lib/signal.js";

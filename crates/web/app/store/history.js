@@ -9,7 +9,7 @@ const waiting = [];
 let deadline;
 
 /** @param {() => void} change */
-function inTurn(change) {
+function serialized(change) {
   if (deadline) waiting.push(change);
   else change();
 }
@@ -21,20 +21,20 @@ function arrive() {
 }
 
 /** @param {object} state @param {string} [address] */
-export const pushEntry = (state, address) => inTurn(() => history.pushState(state, "", address));
+export const pushEntry = (state, address) => serialized(() => history.pushState(state, "", address));
 
 /** @param {object} state @param {string} [address] */
-export const replaceEntry = (state, address) => inTurn(() => history.replaceState(state, "", address));
+export const replaceEntry = (state, address) => serialized(() => history.replaceState(state, "", address));
 
 /** Moves backwards without a call of the listener of `onMove`. @param {number} count */
 export const rewind = (count) =>
-  inTurn(() => {
+  serialized(() => {
     deadline = setTimeout(arrive, TIMEOUT_MS);
     history.go(-count);
   });
 
 /** Does the same as the browser's Back. */
-export const goBack = () => inTurn(() => history.back());
+export const goBack = () => serialized(() => history.back());
 
 /** Calls the listener after Back and Forward. @param {() => void} listener */
 export const onMove = (listener) => addEventListener("popstate", () => deadline ? arrive() : listener());

@@ -1,5 +1,5 @@
 // The user's new items. The cluster lists them, and this browser hides those that it has seen since.
-// All counts come from this one list. An open cluster has no inbox.
+// All counts come from this one list. A cluster without accounts has no inbox.
 
 import { ask, channelApi, getOrNull, reasonOf, request, withQuery } from "../api/client.js";
 import { pause } from "../api/retry.js";
@@ -28,7 +28,7 @@ const PAUSE_MS = 400;
 
 /** Null without an inbox. */
 export const summary = signal(/** @type {InboxSummary | null} */ (null));
-/** Whether the cluster has answered, also that it has no inbox. */
+/** Whether the cluster has responded, also that it has no inbox. */
 export const isInboxKnown = signal(false);
 /** While it loads, an account is assumed to have one, so that the navigation does not change afterwards. */
 export const hasInbox = () => summary.value || (isShared() && !isInboxKnown.value);
@@ -36,7 +36,7 @@ export const hasInbox = () => summary.value || (isShared() && !isInboxKnown.valu
 const hidden = new Guesses();
 
 let pausing = Promise.resolve();
-/** Resolves when `summary` has the last answer. */
+/** Resolves when `summary` has the last response. */
 let showing = Promise.resolve();
 
 /** Hundreds of done messages can hide older items from the summary. The pages reach them. @param {NewItem[]} items */
@@ -53,10 +53,10 @@ async function olderToo(items) {
   return newestFirst([...all.values()]);
 }
 
-/** @param {InboxSummary | null} answer It may belong to the mirror, so it stays unchanged. */
-async function show(answer) {
-  const lacksOlder = answer?.has_more && answer.items.length < LISTED_MAX;
-  const next = lacksOlder ? { ...answer, items: await olderToo(answer.items) } : answer;
+/** @param {InboxSummary | null} response It may belong to the mirror, so it stays unchanged. */
+async function show(response) {
+  const lacksOlder = response?.has_more && response.items.length < LISTED_MAX;
+  const next = lacksOlder ? { ...response, items: await olderToo(response.items) } : response;
   summary.value = next;
   isInboxKnown.value = true;
 

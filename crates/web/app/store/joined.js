@@ -1,4 +1,4 @@
-// The user's conversations. A closed cluster keeps them. In an open cluster, the browser does.
+// The user's conversations. A cluster with accounts keeps them. In a cluster without accounts, the browser does.
 
 import { channelApi, request, withQuery } from "../api/client.js";
 import { signal } from "../lib/signal.js";
@@ -19,17 +19,17 @@ export const isJoinedKnown = signal(false);
 /** @param {string} key */
 export const isJoined = (key) => joined.value.has(key);
 
-/** The conversations of the cluster's last answer. @type {ReadonlySet<string>} */
+/** The conversations of the cluster's last response. @type {ReadonlySet<string>} */
 let listed = new Set();
 
-/** Right after a join, the page knows nothing of a channel's earlier messages. @param {string} key */
+/** Right after a join, the web app knows nothing of a channel's earlier messages. @param {string} key */
 export const isUnreadKnown = (key) => isJoined(key) && (listed.has(key) || !isShared());
 
 /** Whether the user can read a conversation only as its member. @param {string} key */
 export const needsMembership = (key) => isPrivate(key) || isGuest();
 
 const keptName = () => `joined:${me()}`;
-/** Counts the user's own changes, so that an older answer does not undo one. */
+/** Counts the user's own changes, so that an older response does not undo one. */
 let changes = 0;
 
 /** @param {string} key @param {boolean} isIn */
@@ -55,13 +55,13 @@ export const loadJoined = coalesced(async () => {
     return;
   }
   const [before, drafted] = [changes, [...draftedChannels(), ...channelsWithPolls()]];
-  const answer = await loadChanges();
+  const response = await loadChanges();
   if (before !== changes) loadJoined();
-  for (const one of answer?.conversations ?? []) learnChannel(channelOf(one));
-  listed = new Set(answer?.conversations.map(({ name }) => name));
-  if (answer && before === changes) {
+  for (const one of response?.conversations ?? []) learnChannel(channelOf(one));
+  listed = new Set(response?.conversations.map(({ name }) => name));
+  if (response && before === changes) {
     joined.value = listed;
-    // The membership may have ended while the page was closed.
+    // The membership may have ended while the web app was closed.
     drafted.filter((key) => !listed.has(key) && !isDirect(key) && needsMembership(key)).forEach(dropDrafts);
   }
   isJoinedKnown.value = true;

@@ -1,4 +1,4 @@
-// The browser's local storage. The page also works without it.
+// The browser's local storage. The web app also works without it.
 
 import { signal } from "../lib/signal.js";
 import { eraseBytes } from "./bytes.js";
@@ -87,15 +87,15 @@ export function forgetTab() {
 }
 
 /** Ends all writing, so that a tab which is about to close brings nothing back. */
-export function seal() {
+export function makeReadOnly() {
   mayWrite = false;
 }
 
-export const isSealed = () => !mayWrite;
+export const isReadOnly = () => !mayWrite;
 
 /** Also removes the bytes of unsent files. It never rejects, and waits for at most 2 s. */
 export function forgetAll() {
-  seal();
+  makeReadOnly();
   for (const name of names()) localStorage.removeItem(PREFIX + name);
   forgetTab();
   return eraseBytes();

@@ -1,4 +1,4 @@
-// The profiles that the next start need not read again. They are the server's own answers, and none is older than `since`.
+// The profiles that the next start need not read again. They are the server's own responses, and none is older than `since`.
 // So the server can tell which of them have changed.
 
 /** @import { Person } from "./people.js" */
@@ -46,7 +46,7 @@ export class KeptPeople {
   }
 
   /**
-   * Keeps and returns those that an answer has confirmed. Its `since` says nothing of the others.
+   * Keeps and returns those that a response has confirmed. Its `since` says nothing of the others.
    * @param {Person[]} sent @param {{ since: string, stale_people?: string[] }} answer
    */
   confirm(sent, { since, stale_people: stale = [] }) {

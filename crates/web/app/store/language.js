@@ -29,7 +29,7 @@ const send = (choice) =>
     () => {},
   );
 
-/** Returns false if the page cannot change, because the browser keeps nothing. @param {string | null} choice */
+/** Returns false if the web app cannot change, because the browser keeps nothing. @param {string | null} choice */
 export async function chooseLanguage(choice) {
   const isKept = keep(choice);
   if (session.peek()?.account) {

@@ -2,9 +2,9 @@
 // The other writes throw an `ApiError`.
 
 import { ask, exactChannelApi, request } from "../api/client.js";
-import { browserZone } from "../lib/days.js";
 import { t } from "../lib/language.js";
 import { signal, Table } from "../lib/signal.js";
+import { browserZone } from "../lib/time.js";
 import { coalesced } from "./batch.js";
 import { readList } from "./changes.js";
 import { create } from "./create.js";

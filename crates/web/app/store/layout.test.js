@@ -4,7 +4,7 @@ import { added, conversationMoved, removed, sectionMoved } from "./layout.js";
 
 const START = ["favourites", "channels", "direct"].map((id) => ({ id, name: null, channels: [], folded: false }));
 
-/** Each change is applied twice, as after a lost answer. */
+/** Each change is applied twice, as after a lost response. */
 const after = (...changes) =>
   changes.reduce((all, change) => change(change(all)), START).map(({ id, channels }) => [id, ...channels].join(" "));
 

@@ -16,13 +16,13 @@ import { notOlder } from "./streams.js";
 
 const CHANGES_MAX = 2_000;
 
-/** As the server has told them. @type {Map<string, Message>} */
+/** As the server has sent them. @type {Map<string, Message>} */
 const fromServer = new Map();
 /** With the user's changes that are under way. Null: the server has no such message. @type {Table<Message | null>} */
 const shown = new Table();
 /** @type {Map<string, Guess[]>} */
 const guesses = new Map();
-/** The tick of the last event about a message. An answer that was asked for before it may be outdated. @type {Map<string, number>} */
+/** The tick of the last event about a message. A response that was asked for before it may be outdated. @type {Map<string, number>} */
 const changedAt = new Map();
 /** @type {Map<string, () => Promise<void>>} */
 const rereading = new Map();
@@ -53,7 +53,7 @@ export function movedTo(id) {
   return newId ? message(newId) : null;
 }
 
-/** As the server has told it. It asks for nothing, and the caller does not depend on it. @param {string} id */
+/** As the server has sent it. It asks for nothing, and the caller does not depend on it. @param {string} id */
 export const peekMessage = (id) => fromServer.get(id);
 
 /** The replies that are not deleted. Until an older thread is recounted, all of them count. @param {Plain | null | undefined} message */
@@ -132,11 +132,11 @@ export function readPage(key, thread, query) {
 export function reread(id) {
   const run = rereading.get(id) ?? coalesced(async () => {
     const since = tick;
-    const answer = await get(`/v1/messages/${encodeURIComponent(id)}`).catch(() => null);
+    const response = await get(`/v1/messages/${encodeURIComponent(id)}`).catch(() => null);
     const isOutdated = (changedAt.get(id) ?? 0) > since;
-    if (answer) put(answer.message);
-    if (answer && answer.message.id !== id) {
-      moves.set(id, answer.message.id);
+    if (response) put(response.message);
+    if (response && response.message.id !== id) {
+      moves.set(id, response.message.id);
       fromServer.delete(id);
     }
     if (!fromServer.has(id)) shown.set(id, null);
@@ -165,7 +165,7 @@ function showGrown() {
 }
 
 /** A piece changes only the text and the stream, and those have an order. So it outdates no read of a known message. @param {Plain} plain */
-export function hearOfPiece(plain) {
+export function hearOfChunk(plain) {
   if (!fromServer.has(plain.id)) return hearOfChange(plain.id);
   if (!grown.size) requestAnimationFrame(showGrown);
   grown.set(plain.id, notOlder(plain, grown.get(plain.id)));

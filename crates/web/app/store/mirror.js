@@ -1,5 +1,8 @@
-// The mirror: the server's own answers about the user's conversations, inbox and groups, as of one `since`.
-// No event and no guess touches it, so the mirror and a difference together equal a whole answer.
+// The mirror: the server's own responses about the user's conversations, inbox and groups, as of one `since`.
+// No event and no guess touches it, so the mirror and a difference together equal a whole response.
+//
+// Without `/v1/me/changes`, or after an error from it, the web app drops the mirror and reads each list from its own
+// route.
 
 import { getOrNull, withQuery } from "../api/client.js";
 /** @import { Group, InboxSummary, NewItem, OwnConversations } from "../api/types.js" */
@@ -7,7 +10,7 @@ import { getOrNull, withQuery } from "../api/client.js";
 /** @typedef {{ since: string, conversations: OwnConversations["conversations"], inbox: InboxSummary, groups: Group[] }} Mirror */
 /** @typedef {"sidebar" | "later" | "scheduled" | "drafts" | "calls"} ListName */
 /**
- * An answer of `/v1/me/changes`, with the conversations of all its pages.
+ * A response of `/v1/me/changes`, with the conversations of all its pages.
  * @typedef {Omit<Mirror, "groups"> & { whole: boolean, next?: string | null, inbox: { whole: boolean }, groups?: Group[],
  *   stale_people?: string[], lists?: Record<ListName, any> }} Changes
  */

@@ -15,7 +15,7 @@ const OLD = {
 const DIFFERENCE = { since: "2", whole: false, conversations: [], inbox: { whole: false, items: [], levels: {} } };
 const WHOLE = { ...DIFFERENCE, whole: true, inbox: { whole: true, items: [], levels: {} }, groups: [] };
 
-/** Advances `OLD` with these answers. Null is a refusal. */
+/** Advances `OLD` with these responses. Null is a refusal. */
 async function advanced(...bodies) {
   const queries = [];
   link.carrier = (_, path) => {

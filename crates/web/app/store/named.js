@@ -1,4 +1,4 @@
-// The public channels whose events the page needs, whether the user has joined them or not.
+// The public channels whose events the web app needs, whether the user has joined them or not.
 
 import { signal } from "../lib/signal.js";
 import { isGenerated } from "./channels.js";

@@ -19,12 +19,12 @@ export const loadOnCall = coalesced(async () => {
   const before = writes;
   const teams = (await getOrNull("/v1/on-call"))?.teams ?? onCallTeams.peek() ?? [];
 
-  // The answer may be older than the user's own change.
+  // The response may be older than the user's own change.
   if (writes !== before) loadOnCall();
   else if (JSON.stringify(teams) !== JSON.stringify(onCallTeams.peek())) onCallTeams.value = teams;
 });
 
-/** Takes the answer to a write. @param {OnCallTeam} team */
+/** Takes the response to a write. @param {OnCallTeam} team */
 export function learnTeam(team) {
   const all = onCallTeams.peek() ?? [];
   const at = all.findIndex((one) => one.team === team.team);

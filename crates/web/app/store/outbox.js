@@ -2,6 +2,11 @@
 // So nothing is lost when the gateway, the network or the tab dies, and nothing is stored twice.
 //
 // An entry waits for its uploads, then fixes its body, and then posts. It holds up its conversation until it has failed.
+//
+// All tabs share one outbox. Only the error `aborted` or an expired file gives an entry a new key. The last 100
+// discarded ids are remembered, so that a tab that has slept does not send one of them. If two tabs write at once, the
+// tab whose new entry is missing saves it again. Commands and "Send later" bypass the outbox, and so does a forward,
+// because the outbox would mark its target as read.
 
 import { ask, askOverHttp, exactChannelApi, explain, sentence } from "../api/client.js";
 import { backOff, KEY_AGE_MAX_MS, keyAfter, newKey, retryKey, staysQueued } from "../api/retry.js";
@@ -14,8 +19,8 @@ import { lastIds, peekMessage, readPage } from "./messages.js";
 import { confirmed, isWaiting, me } from "./session.js";
 import { addMessage } from "./timelines.js";
 import { skipUnread } from "./inbox.js";
-import { resolveNames, tellOfUnknown } from "./typed-names.js";
-import { tellOfUnreached } from "./unreached.js";
+import { resolveNames, warnOfUnknown } from "./typed-names.js";
+import { warnOfUnnotified } from "./unreached.js";
 import { markRead, readUpTo } from "./unread.js";
 import { isExpired, isOnlyInMemory, needsUpload, renewed, withChange } from "./unsent-file.js";
 /** @import { Timeline } from "./timeline.js" */
@@ -77,7 +82,7 @@ export function isHeldUp({ id, channel, state, triedAt }) {
 const entryOf = (id) => outbox.peek().find((entry) => entry.id === id);
 
 /**
- * A page of an older release posts each entry of its user, also without its uploads and `fields`.
+ * A tab of an older release posts each entry of its user, also without its uploads and `fields`.
  * So the storage names the user of such an entry as `author`, which that page does not read.
  * @param {Entry} entry
  */
@@ -184,7 +189,7 @@ export function discard({ id, channel }) {
 }
 
 /**
- * The entries to show at the end of a timeline. A message's event or page can come before the answer to its post.
+ * The entries to show at the end of a timeline. A message's event or page can come before the response to its post.
  * The entry is left out then, so that the message is not shown twice.
  * @param {Timeline} timeline
  */
@@ -257,30 +262,33 @@ async function deliver(id) {
       files: files?.length ? files : undefined,
       ...fields,
     };
-    const answer = await ask("POST", `${exactChannelApi(channel)}/messages`, { key, body }).catch(() => null);
-    if (answer && answer.status < 300 && answer.body.message) return stored(id, answer.body.message, answer.copies);
-    if (answer?.body.code === "file_not_found" && entry.attached?.some(isExpired)) return uploadAgain(entry);
-    const nextKey = retryKey(key, answer);
+    const response = await ask("POST", `${exactChannelApi(channel)}/messages`, { key, body }).catch(() => null);
+    if (response && response.status < 300 && response.body.message) {
+      return stored(id, response.body.message, response.copies);
+    }
+    if (response?.body.code === "file_not_found" && entry.attached?.some(isExpired)) return uploadAgain(entry);
+    const nextKey = retryKey(key, response);
     if (nextKey !== key) {
       change(id, { key: nextKey });
       if (failures === 1) continue;
-    } else if (answer && answer.status >= 400 && !staysQueued(answer)) {
-      const reason = REASONS[answer.body.code ?? ""] ?? sentence(explain(answer.body) ?? t("The server refused it."));
+    } else if (response && response.status >= 400 && !staysQueued(response)) {
+      const reason = REASONS[response.body.code ?? ""] ??
+        sentence(explain(response.body) ?? t("The server refused it."));
       return change(id, { state: "failed", reason });
     }
     wait(id);
-    await backOff(failures, answer);
+    await backOff(failures, response);
   }
 }
 
 /** @param {string} id @param {import("../api/types.js").Message} message @param {number} [copies] */
 function stored(id, message, copies) {
   listeners.get(id)?.(message.text);
-  tellOfUnknown(entryOf(id)?.unknown ?? []);
-  tellOfUnreached(message.channel, message.text, { posted: message });
+  warnOfUnknown(entryOf(id)?.unknown ?? []);
+  warnOfUnnotified(message.channel, message.text, { posted: message });
   // The event of a message from before this page's start may never come.
   const isLate = (entryOf(id)?.at ?? Infinity) < Math.max(Date.now() - WAITING_AFTER_MS, performance.timeOrigin);
-  if (isLate && !message.thread) passing = passing.then(() => passOwn(message)).catch(() => {});
+  if (isLate && !message.thread) markingRead = markingRead.then(() => passOwn(message)).catch(() => {});
   store(id, null);
   addMessage(message, { copies, storedAt: Date.now() });
   lastStored.value = message.id;
@@ -288,9 +296,9 @@ function stored(id, message, copies) {
 }
 
 /** One after the other, because each moves the position for the next. */
-let passing = Promise.resolve();
+let markingRead = Promise.resolve();
 
-/** The event of a late message may come before the page knows what is read. @param {import("../api/types.js").Message} message */
+/** The event of a late message may come before the web app knows what is read. @param {import("../api/types.js").Message} message */
 async function passOwn({ channel, id }) {
   const [previous] = (await readPage(channel, null, { before: id, limit: 1 })).messages;
   if ((previous?.id ?? "") <= readUpTo(channel)) markRead(channel, id);
@@ -303,7 +311,7 @@ async function wait(id) {
   askToPersist();
   if (isWaiting.peek()) return;
 
-  /** @type {import("../api/client.js").Answer<import("../api/types.js").Cluster> | null} */
+  /** @type {import("../api/client.js").ApiResponse<import("../api/types.js").Cluster> | null} */
   const cluster = await askOverHttp("GET", "/v1/cluster").catch(() => null);
   const isLeaderless = cluster?.status === 200 && !cluster.body.nodes?.some(({ state }) => state === "primary");
   if (isLeaderless && entryOf(id)?.state === "waiting") change(id, { reason: t("Waiting for a new primary") });
@@ -323,7 +331,7 @@ function restoreOverwritten() {
   }
 }
 
-// All tabs have one list, so that their messages keep their order. An entry that is under way here stays until its answer.
+// All tabs have one list, so that their messages keep their order. An entry that is under way here stays until its response.
 onOtherTab((name) => {
   if (name !== NAME) return;
   restoreOverwritten();

@@ -1,5 +1,5 @@
-// People. The page never loads all: it asks for those that it shows, and lets the server search.
-// The socket brings changes only of the people whom the page has named. So the page names a person first, and then reads.
+// People. The web app never loads all: it asks for those that it shows, and lets the server search.
+// The socket brings changes only of the people whom the web app has named. So the web app names a person first, and then reads.
 
 import { get, withQuery } from "../api/client.js";
 import { t } from "../lib/language.js";
@@ -13,7 +13,7 @@ import { isShared } from "./session.js";
 
 /** @typedef {Partial<User> & { handle: string, picture?: string | null, slack_id?: string, member?: boolean | null }} Person */
 
-/** Answers and events leave out what is not set. */
+/** Responses and events leave out what is not set. */
 export const UNSET = Object.fromEntries(
   ["picture", "kind", "status", "status_until", "title", "time_zone", "reach", "ends_at"].map((
     name,
@@ -23,7 +23,7 @@ export const UNSET = Object.fromEntries(
 const STATUS_CHECK_MS = 60_000;
 const NAMED_MAX = 500;
 const RETELL_AFTER_MS = 5_000;
-/** After a renewal, lookups wait this long for other answers, which may show more people. */
+/** After a renewal, lookups wait this long for other responses, which may show more people. */
 const GATHER_MS = 500;
 
 /** By handle. @type {Table<Person>} */
@@ -37,12 +37,12 @@ const named = new Set();
 /** Lookups wait for it. @type {Promise<void> | null} */
 let renewing = null;
 
-/** Whether the page hears of this person's changes. @param {string} handle */
+/** Whether the web app hears of this person's changes. @param {string} handle */
 export const isFollowed = (handle) => named.has(handle);
 
 /** A new socket brings the changes of everybody, until this call. */
-export function tellPeople() {
-  if (named.size) socket.peek()?.tell("people", named.size > NAMED_MAX ? null : [...named]);
+export function followPeople() {
+  if (named.size) socket.peek()?.configure("people", named.size > NAMED_MAX ? null : [...named]);
 }
 
 /** @param {string[]} names */
@@ -57,7 +57,7 @@ function addNamed(names) {
     named.delete(name);
     refreshPerson(name);
   }
-  tellPeople();
+  followPeople();
 }
 
 /** @param {string[]} names at most 100 */
@@ -80,7 +80,7 @@ export async function loadPeople(names) {
 /** By handle. @type {Map<string, number>} */
 const statusTimers = new Map();
 
-/** The server keeps a status whose time has passed, so the page ends it. @param {Person} user @returns {Person} */
+/** The server keeps a status whose time has passed, so the web app ends it. @param {Person} user @returns {Person} */
 function withCurrentStatus(user) {
   const { handle, status_until } = user;
   clearTimeout(statusTimers.get(handle));
@@ -128,7 +128,7 @@ export const absenceOf = ({ disabled, has_password, seen_at, kind }) =>
     ? t("Has not joined yet")
     : "";
 
-/** An open cluster has authors without an account. @param {string} handle */
+/** A cluster without accounts has authors without an account. @param {string} handle */
 export function noteAuthor(handle) {
   if (!people.peek(handle)) people.set(handle, { handle });
 }
@@ -155,7 +155,7 @@ export function recheckPerson(handle) {
   if (!renewing) refreshPerson(handle);
 }
 
-/** Gives the parameters with which a renewal checks the kept people, and the function that takes its answer. */
+/** Gives the parameters with which a renewal checks the kept people, and the function that takes its response. */
 export function checkKeptPeople() {
   const { since, profiles } = keptPeople.take();
   const names = profiles.map(({ handle }) => handle);
@@ -163,9 +163,9 @@ export function checkKeptPeople() {
 
   return {
     query: names.length ? { people: names.join(","), people_since: since } : {},
-    /** @param {{ since: string, stale_people?: string[] }} answer */
-    learn(answer) {
-      for (const profile of keptPeople.confirm(profiles, answer)) {
+    /** @param {{ since: string, stale_people?: string[] }} response */
+    learn(response) {
+      for (const profile of keptPeople.confirm(profiles, response)) {
         batch.have(profile.handle);
         learnWhole(profile);
       }
@@ -177,7 +177,7 @@ export function checkKeptPeople() {
 async function gather(renewal) {
   if (!await renewal.catch(() => null)) return;
 
-  // Views ask for more when they have drawn an answer.
+  // Views ask for more when they have drawn a response.
   await sleep(0);
   await Promise.race([socket.peek()?.answers(), sleep(GATHER_MS)]);
   await sleep(0);
@@ -201,8 +201,8 @@ function wantAgain() {
 }
 
 /** The gateway may have refused the named people, and skipped their changes. */
-export const retellPeople = coalesced(async () => {
-  tellPeople();
+export const refollowPeople = coalesced(async () => {
+  followPeople();
   await renewing;
   wantAgain();
 }, () => sleep(RETELL_AFTER_MS));

@@ -1,10 +1,14 @@
-// The read positions of a closed cluster. A conversation has the stored position, and at most one unconfirmed move.
-// Of two stored positions the higher revision wins; only a whole answer can lower it, as after a restore.
+// The read positions of a cluster with accounts. A conversation has the stored position, and at most one unconfirmed move.
+// Of two stored positions the higher revision wins; only a whole response can lower it, as after a restore.
 // A move back is sent until it is confirmed. A move forward is dropped where it could undo another device's move.
 // Tabs show each other's moves, and the tab that has made one sends it. No clock decides which position is true.
+//
+// Moves are sent together after 1 s, at least 10 s after the last response, and at once when the tab is hidden. The
+// cluster stores moves in the order of their arrival, so a move forward that is already in flight can replace another
+// device's "Mark as unread".
 
 import { backoffMs, staysQueued } from "../api/retry.js";
-/** @import { Answer } from "../api/client.js" */
+/** @import { ApiResponse } from "../api/client.js" */
 
 /** "" stands for no position, and for no revision. @typedef {{ read: string, revision: string }} Stored */
 /**
@@ -13,18 +17,18 @@ import { backoffMs, staysQueued } from "../api/retry.js";
  */
 /** `serial` counts the moves of all tabs. @typedef {{ stored?: Stored, move?: Move, serial: number }} Kept */
 /**
- * A doubtful move waits for an answer whose request left after `doubtedAt`.
+ * A doubtful move waits for a response whose request left after `doubtedAt`.
  * `hasOverlap`: the last request left before an earlier one was answered, so either may be stored last.
  * @typedef {Kept & {
  *   key: string, state?: "waiting" | "sent" | "doubtful" | "foreign", heardAt: number, doubtedAt: number,
  *   requests: number, hasOverlap?: boolean,
  * }} Entry
  */
-/** @typedef {{ read?: string | null, read_revision?: string | null }} Told */
+/** @typedef {{ read?: string | null, read_revision?: string | null }} Reported */
 /**
- * `put` gives null for no answer. `refresh` must lead to a call of `expect`.
+ * `put` gives null for no response. `refresh` must lead to a call of `expect`.
  * @typedef {{
- *   put: (path: "/v1/me/read", body: unknown, isLeaving: boolean) => Promise<Answer | null>,
+ *   put: (path: "/v1/me/read", body: unknown, isLeaving: boolean) => Promise<ApiResponse | null>,
  *   refresh: () => unknown,
  *   load: () => Record<string, Kept>, save: (all: Record<string, Kept>) => void,
  *   show: (key: string, id: string) => void, onStored: (key: string, mayBeBack: boolean) => void,
@@ -43,7 +47,7 @@ const TAKE_OVER_MS = 60_000;
 const MOVES_MAX = 500;
 const NONE = { read: "", revision: "" };
 
-/** @param {Told} told */
+/** @param {Reported} reported */
 const storedOf = ({ read, read_revision }) => ({ read: read ?? "", revision: read_revision ?? "" });
 /** @param {Move} move */
 const isBack = ({ id, backFrom }) => id < backFrom;
@@ -53,7 +57,7 @@ const shown = ({ stored = NONE, move }) => move && (isBack(move) || move.id > st
 export class Positions {
   /** @type {Map<string, Entry>} */
   #entries = new Map();
-  /** Counts the calls of `expect`, and so orders news and requests. */
+  /** Counts the calls of `expect`, and so orders events and requests. */
   #asked = 0;
   #requests = 0;
   #failures = 0;
@@ -93,21 +97,21 @@ export class Positions {
     this.#save();
   }
 
-  /** Takes the position of an event. @param {string} key @param {Told} told */
-  hear(key, told) {
+  /** Takes the position of an event. @param {string} key @param {Reported} reported */
+  hear(key, reported) {
     const entry = this.#entry(key);
     const { move } = entry;
-    this.#hear(entry, storedOf(told));
+    this.#hear(entry, storedOf(reported));
 
     // A dropped move must not return with a reload.
     if (entry.move !== move) this.#saveHeard();
     else this.#saveTimer ??= setTimeout(() => this.#saveHeard(), SAVE_AFTER_MS);
   }
 
-  /** Call it before a request for the conversations leaves. Gives the function that takes the answer. */
+  /** Call it before a request for the conversations leaves. Gives the function that takes the response. */
   expect() {
     const askedAt = ++this.#asked;
-    return (/** @type {(Told & { name: string })[]} */ conversations, /** @type {boolean} */ isWhole) => {
+    return (/** @type {(Reported & { name: string })[]} */ conversations, /** @type {boolean} */ isWhole) => {
       this.followTabs();
       const listed = new Map(conversations.map((one) => [this.#entry(one.name), storedOf(one)]));
 
@@ -137,7 +141,7 @@ export class Positions {
     }
   }
 
-  /** Sends the waiting moves now. @param {boolean} isLeaving the page is hidden, or closes */
+  /** Sends the waiting moves now. @param {boolean} isLeaving the tab is hidden, or closes */
   async send(isLeaving) {
     this.followTabs();
     if (this.#saveTimer) this.#save();
@@ -152,7 +156,7 @@ export class Positions {
 
     this.#requests += 1;
     const positions = sent.map(({ entry, move }) => ({ channel: entry.key, read: move.id }));
-    const failure = this.#answered(sent, await this.page.put("/v1/me/read", { positions }, isLeaving));
+    const failure = this.#onResponse(sent, await this.page.put("/v1/me/read", { positions }, isLeaving));
     this.#requests -= 1;
 
     this.#failures = failure === undefined ? 0 : this.#failures + 1;
@@ -160,18 +164,18 @@ export class Positions {
   }
 
   /**
-   * An answer concerns only the move that its request has carried. Gives the answer, or null, only after a failure.
-   * @param {Sent[]} sent @param {Answer | null} answer
+   * A response concerns only the move that its request has carried. Gives the response, or null, only after a failure.
+   * @param {Sent[]} sent @param {ApiResponse | null} response
    */
-  #answered(sent, answer) {
+  #onResponse(sent, response) {
     this.followTabs();
-    const hasFailed = staysQueued(answer);
-    /** @type {(Told & { channel: string })[] | undefined} */
-    const positions = answer?.body?.positions;
+    const hasFailed = staysQueued(response);
+    /** @type {(Reported & { channel: string })[] | undefined} */
+    const positions = response?.body?.positions;
 
     for (const { entry, move } of sent) {
-      const told = positions?.find(({ channel }) => channel === entry.key);
-      if (told) this.#confirm(entry, move, storedOf(told));
+      const reported = positions?.find(({ channel }) => channel === entry.key);
+      if (reported) this.#confirm(entry, move, storedOf(reported));
       entry.requests -= 1;
 
       if (entry.move === move) {
@@ -182,7 +186,7 @@ export class Positions {
     }
 
     this.#save();
-    return hasFailed ? answer : undefined;
+    return hasFailed ? response : undefined;
   }
 
   /** A later move now stands on the confirmed one. @param {Entry} entry @param {Move} move @param {Stored} stored */

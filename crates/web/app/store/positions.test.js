@@ -1,4 +1,4 @@
-// Read positions of several devices and tabs, with late and lost answers. `SEED=7` runs one seed, `SEEDS=500` more.
+// Read positions of several devices and tabs, with late and lost responses. `SEED=7` runs one seed, `SEEDS=500` more.
 
 import assert from "node:assert";
 import { test } from "node:test";
@@ -55,9 +55,9 @@ class Cluster {
         tab,
         run: () => request.result ??= serve(),
         lose: () => request.answer(null),
-        answer: (answer = request.run()) => {
+        answer: (response = request.run()) => {
           this.requests = this.requests.filter((other) => other !== request);
-          resolve(answer);
+          resolve(response);
           return settle();
         },
       };
@@ -100,7 +100,7 @@ class Tab {
   at = (key) => Number(this.shown.get(key) ?? 0);
   move = (key, number) => this.positions.move(key, id(number));
 
-  /** One call at a time, which is repeated until it has an answer. */
+  /** One call at a time, which is repeated until it has a response. */
   async refresh() {
     this.wantsList = true;
     while (this.wantsList && !this.isListing) {

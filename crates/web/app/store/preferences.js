@@ -13,7 +13,7 @@ export const plainField = kept("plain-field", false);
 export const wantsNotifications = kept("notices", false);
 /** The folded sections of the sidebar. */
 export const folded = kept("folded", /** @type {string[]} */ ([]));
-/** Whether the sidebar hides the conversations without news. */
+/** Whether the sidebar hides the conversations without unread messages. */
 export const showsOnlyUnread = kept("only-unread", false);
 /** Whether the notifications of an open web app have the system's sound. */
 export const playsSound = kept("sound", true);

@@ -16,7 +16,7 @@ import { effect, Table, untracked } from "../lib/signal.js";
 import { askToPersist, names, read, write } from "./keep.js";
 import { notify } from "./notice.js";
 import { confirmed, me } from "./session.js";
-/** @import { Answer } from "../api/client.js" */
+/** @import { ApiResponse } from "../api/client.js" */
 
 /** Release 5 kept one list for each of these kinds, under the plural of its name. */
 const OLD_KINDS = ["reaction", "vote", "deletion"];
@@ -25,7 +25,7 @@ const OLD_KINDS = ["reaction", "vote", "deletion"];
  * @template Fields
  * @typedef {object} Kind
  * @property {(fields: Fields) => string} [subject] Without it, no action replaces another.
- * @property {(fields: Fields, key: string) => Promise<Answer>} send makes one attempt with this idempotency key
+ * @property {(fields: Fields, key: string) => Promise<ApiResponse>} send makes one attempt with this idempotency key
  * @property {(fields: Fields, ended: Promise<unknown>) => unknown} show shows the guess until `ended`
  * @property {(fields: Fields, isStored: boolean) => unknown} settle reads the server's state, before the guess ends
  * @property {(fields: Fields, reason: string) => string} failure the notice
@@ -49,7 +49,7 @@ const nameOf = ({ kind, fields, key }) => `${prefix()}${kind}:${kinds.peek(kind)
 const storedUnder = (name) => read(name, /** @type {Action | null} */ (null));
 
 /**
- * Gives the function that takes such an action. Its promise has the server's answer, or nothing after a failure.
+ * Gives the function that takes such an action. Its promise has the server's response, or nothing after a failure.
  * Stored actions outlast a release, so the name and the fields of a kind must stay readable.
  * @template Fields
  * @param {string} name @param {Kind<Fields>} kind
@@ -99,7 +99,7 @@ async function finish(entry, { body, reason }) {
   }
 }
 
-/** Tries an action once. It stays in the line if another try may succeed. @param {Entry} entry @returns {Promise<Answer | null | void>} */
+/** Tries an action once. It stays in the line if another try may succeed. @param {Entry} entry @returns {Promise<ApiResponse | null | void>} */
 async function send(entry) {
   const { action, kind, name, key, isKept } = entry;
   // Another tab has sent or replaced it.
@@ -107,12 +107,12 @@ async function send(entry) {
   // Such an old action could also undo what the user has done elsewhere since.
   if (Date.now() - action.at >= KEY_AGE_MAX_MS) return void finish(entry, { reason: t("It has waited too long.") });
 
-  const answer = await kind.send(action.fields, key).catch(() => null);
-  entry.key = retryKey(key, answer);
-  if (answer && !staysQueued(answer)) {
-    finish(entry, answer.status < 400 ? { body: answer.body } : { reason: new ApiError(answer).message });
+  const response = await kind.send(action.fields, key).catch(() => null);
+  entry.key = retryKey(key, response);
+  if (response && !staysQueued(response)) {
+    finish(entry, response.status < 400 ? { body: response.body } : { reason: new ApiError(response).message });
   }
-  return answer;
+  return response;
 }
 
 async function run() {
@@ -122,12 +122,12 @@ async function run() {
 
   for (let failures = 0; line.length;) {
     const [entry] = line;
-    const answer = await send(entry);
+    const response = await send(entry);
     failures = line.includes(entry) ? failures + 1 : 0;
     if (!failures) continue;
 
     askToPersist();
-    await backOff(failures, answer || null);
+    await backOff(failures, response || null);
   }
   isRunning = false;
 }

@@ -11,7 +11,7 @@ let visits = 0;
 
 const kept = () => Object.keys(storage).filter((name) => name.startsWith("lockstep:action:"));
 
-/** A page that has just loaded. The requests of earlier pages get no answer any more. */
+/** A page that has just loaded. The requests of earlier pages get no response any more. */
 async function visit() {
   const gateway = new Gateway("general");
   const { defineAction, Guesses } = await import(`./queue.js?${++visits}`);
@@ -34,8 +34,8 @@ async function visit() {
   return { requests: gateway.requests, guesses, vote, answerAll };
 }
 
-async function fail(request, answer) {
-  await (answer ? request.answer(answer) : request.lose());
+async function fail(request, response) {
+  await (response ? request.answer(response) : request.lose());
   endPauses();
   await settle();
 }

@@ -1,19 +1,22 @@
-// The user of this page, and the team.
+// The user of this tab, and the team.
+//
+// Signing out removes all stored values and notifies the other tabs. When a session merely expires, drafts and unsaved
+// edits move to the tab's session storage, and return at the same user's next sign-in. An admin's password is never
+// stored: `askAsAdmin` keeps it in memory for 5 minutes, and `askWithPassword` always asks.
 
-import { askOverHttp, fetchHere, getOrNull, link, machine, untilRepeat } from "../api/client.js";
+import { fetchHere, getOrNull, link, machine, untilRepeat } from "../api/client.js";
 import { backoffMs, pause } from "../api/retry.js";
-import { t } from "../lib/language.js";
 import { isCut } from "../lib/network.js";
 import { signal } from "../lib/signal.js";
 import {
   forgetAll,
   forgetTab,
   guardWrites,
-  isSealed,
+  isReadOnly,
+  makeReadOnly,
   moveToTab,
   onOtherTab,
   read,
-  seal,
   SNAPSHOT,
   takeFromTab,
   write,
@@ -22,12 +25,12 @@ import {
 
 /** @typedef {Plain & { team?: string | null, picture?: string | null }} Session */
 
-/** The handle of the user who is signed in. Older pages write `true`. Its removal tells other tabs of a sign-out. */
+/** The handle of the user who is signed in. Older releases write `true`. Its removal tells other tabs of a sign-out. */
 const SIGNED_IN = "signed-in";
 /** In a browser without storage, the missing value means nothing. */
 let wasSignedIn = Boolean(read(SIGNED_IN, false));
 
-/** Null until the server or the snapshot has told it. */
+/** Null until the server or the snapshot has provided it. */
 export const session = signal(/** @type {Session | null} */ (null));
 
 /** The user's handle, or "" before the sign-in. After that it never changes: another user gets a new page. */
@@ -52,13 +55,13 @@ let tried = () => {};
 export const firstTry = new Promise((resolve) => tried = resolve);
 
 /** Closes the devices, and ends each hold. Otherwise the browser would offer to stay on a page that is signed out. */
-const releasePage = () => dispatchEvent(new Event("pagehide"));
+export const releasePage = () => dispatchEvent(new Event("pagehide"));
 
 /** Starts anew, because the user was signed out or is another one. Unsent text stays in the browser. */
 export function restart() {
   releasePage();
   write(SNAPSHOT, undefined);
-  seal();
+  makeReadOnly();
   location.reload();
 }
 
@@ -68,45 +71,45 @@ export function setSession(next) {
   session.value = next;
 }
 
-/** Whether a busy gateway lets this page wait for its turn. */
+/** Whether a busy gateway lets this tab wait for its turn. */
 export const isWaiting = signal(false);
 let isAdmitted = false;
 
 /** Asks for the session. The first read of a page load takes a place in the gateway's line, and waits for its turn. */
-async function askInTurn() {
+async function askUntilAdmitted() {
   for (let arrival = "first";;) {
     const isArriving = !isAdmitted && !machine.peek();
     const headers = isArriving ? { "Lockstep-Arrival": arrival } : undefined;
-    const answer = await fetchHere("/v1/session", { headers, signal: untilRepeat() }).catch(() => null);
-    isAdmitted ||= Boolean(answer?.ok);
-    isWaiting.value = isArriving && !isAdmitted && answer?.status === 429;
-    if (!answer || !isWaiting.peek()) return answer;
+    const response = await fetchHere("/v1/session", { headers, signal: untilRepeat() }).catch(() => null);
+    isAdmitted ||= Boolean(response?.ok);
+    isWaiting.value = isArriving && !isAdmitted && response?.status === 429;
+    if (!response || !isWaiting.peek()) return response;
 
-    const seconds = Number(answer.headers.get("Retry-After")) || 1;
-    const hasPlace = (await answer.json().catch(() => null))?.code === "wait_your_turn";
-    // The gateway holds the first request only briefly, so that the page can tell its user.
+    const seconds = Number(response.headers.get("Retry-After")) || 1;
+    const hasPlace = (await response.json().catch(() => null))?.code === "wait_your_turn";
+    // The gateway holds the first request only briefly, so that the web app can tell its user.
     const isBrief = hasPlace && arrival === "first" && seconds === 1;
     if (!isBrief) await pause(seconds * 1_000 * (1 + Math.random() / 2));
     if (hasPlace) arrival = "again";
   }
 }
 
-/** Asks who is signed in, until there is an answer. It names no user, so that the cookie decides. */
+/** Asks who is signed in, until there is a response. It names no user, so that the cookie decides. */
 export async function loadSession() {
   for (let failures = 1;; failures += 1) {
-    const answer = await askInTurn();
+    const response = await askUntilAdmitted();
     /** @type {Session | null} */
-    const told = answer?.ok ? await answer.json().catch(() => null) : null;
-    const receipt = ["Lockstep-View", "Lockstep-Index"].map((name) => answer?.headers.get(name));
+    const received = response?.ok ? await response.json().catch(() => null) : null;
+    const receipt = ["Lockstep-View", "Lockstep-Index"].map((name) => response?.headers.get(name));
     position = receipt.every(Boolean) ? receipt.join("-") : "";
     tried();
     // For a user who is signed in, the socket tells this.
-    if (!me()) isCut.value = !answer || answer.status >= 500;
-    if (told) {
+    if (!me()) isCut.value = !response || response.status >= 500;
+    if (received) {
       const old = session.peek();
-      // Without a primary, the answer has no position, and only defaults for the account and its settings.
-      const next = !position && old?.user === told.user && old?.cluster === told.cluster ? old : told;
-      // A new guest must not keep what the page has read for the member.
+      // Without a primary, the response has no position, and only defaults for the account and its settings.
+      const next = !position && old?.user === received.user && old?.cluster === received.cluster ? old : received;
+      // A new guest must not keep what the web app has read for the member.
       const isOther = old?.user !== next.user || old?.cluster !== next.cluster ||
         isGuest() !== (next.reach === "guest");
       if (old?.user && isOther) return restart();
@@ -136,31 +139,6 @@ export function parkWithoutSession(kind, onReturn = () => {}) {
   });
 }
 
-/**
- * Signs out, and removes all that the browser holds. It throws if the cluster does not answer.
- * @param {() => unknown} endPushes needs the session. It does not run offline, where alerts must go on ringing.
- */
-export async function signOut(endPushes) {
-  const failure = new Error(t("You are still signed in, because the server is not responding. Try again."));
-  const probe = await askOverHttp("GET", "/v1/session").catch(() => null);
-  if (!probe || probe.status >= 500) throw failure;
-  await endPushes();
-
-  const { onUnauthorized } = link;
-  // The socket may hear of the sign-out before the answer comes.
-  link.onUnauthorized = () => {};
-  const answer = await askOverHttp("DELETE", "/v1/session").catch(() => null);
-  if (!answer || (answer.status >= 400 && answer.status !== 401)) {
-    link.onUnauthorized = onUnauthorized;
-    throw failure;
-  }
-  await forgetAll();
-  releasePage();
-  // The request of an assistant waits for the next user.
-  if (location.pathname.startsWith("/oauth/")) location.reload();
-  else location.assign("/");
-}
-
 async function followSignOut() {
   if (read(SIGNED_IN, false)) return;
   if (!me()) return forgetTab();
@@ -181,7 +159,7 @@ onOtherTab((name) => name === SIGNED_IN && followSignOut());
 // Back can bring a page out of the browser's memory, where it has heard no event.
 addEventListener("pageshow", ({ persisted }) => {
   if (!persisted) return;
-  if (isSealed()) location.reload();
+  if (isReadOnly()) location.reload();
   else if (wasSignedIn) followSignOut();
 });
 

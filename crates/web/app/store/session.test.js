@@ -5,7 +5,8 @@ import { storage } from "../../tools/storage.js";
 import { holdPage } from "../lib/reload.js";
 import { hasUnsavedEdit, keepEdit, unsavedEdit } from "./edits.js";
 import { SNAPSHOT, write } from "./keep.js";
-import { loadSession, session, signOut } from "./session.js";
+import { loadSession, session } from "./session.js";
+import { signOut } from "./sign-out.js";
 
 let reloads = 0;
 Object.defineProperty(globalThis, "location", { value: { pathname: "/", assign() {}, reload: () => reloads += 1 } });

@@ -1,4 +1,4 @@
-// Connects the drafts of this browser with the cluster's. Only a closed cluster keeps drafts.
+// Connects the drafts of this browser with the cluster's. Only a cluster with accounts keeps drafts.
 
 import { ApiError, ask, channelApi } from "../api/client.js";
 import { isTransient, newKey } from "../api/retry.js";
@@ -28,10 +28,10 @@ async function list() {
 /** @type {Ports["save"]} */
 async function save({ channel, thread }, text, revision) {
   const body = { text, thread: thread ?? undefined, revision };
-  const answer = await ask("PUT", `${channelApi(channel)}/draft`, { key: newKey(), body });
-  if (answer.status < 300) return { revision: answer.body.revision ?? null };
-  if (answer.body.code === "changed_meanwhile") return "conflict";
-  if (isTransient(answer)) throw new ApiError(answer);
+  const response = await ask("PUT", `${channelApi(channel)}/draft`, { key: newKey(), body });
+  if (response.status < 300) return { revision: response.body.revision ?? null };
+  if (response.body.code === "changed_meanwhile") return "conflict";
+  if (isTransient(response)) throw new ApiError(response);
   // The draft stays on this device.
   return "refused";
 }
@@ -54,7 +54,7 @@ function saveAfter(ms) {
   timer = setTimeout(saveNow, ms);
 }
 
-export function shareDrafts() {
+export function syncDrafts() {
   keptPlaces().forEach((place) => sync.noteChange(place));
   keepLoaded(["drafts_changed"], () => {
     sync.noteEvent();

@@ -1,4 +1,4 @@
-// The sections of the sidebar, and their conversations. A closed cluster keeps them for all devices of the user.
+// The sections of the sidebar, and their conversations. A cluster with accounts keeps them for all devices of the user.
 
 import { t } from "../lib/language.js";
 import { computed, signal } from "../lib/signal.js";

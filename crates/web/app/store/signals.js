@@ -1,4 +1,4 @@
-// Presence and "is typing". The page tells the gateway whether the user is active, and whose presence it shows.
+// Presence and "is typing". The web app tells the gateway whether the user is active, and whose presence it shows.
 
 import { ask, channelApi, link, withQuery } from "../api/client.js";
 import { isTouch } from "../lib/device.js";
@@ -38,7 +38,7 @@ let channel;
 /** The time since the last input. */
 export const idleMs = () => Date.now() - inputAt;
 
-/** A hidden page on a phone is about to be frozen, so its user needs pushes. */
+/** A hidden tab on a phone is about to be frozen, so its user needs pushes. */
 export const isUserActive = () => idleMs() < IDLE_MS && !(document.hidden && isTouch());
 
 async function report() {
@@ -51,15 +51,15 @@ async function report() {
 
   const presence = { active: wasActive, channel, people };
   dueAt = 0;
-  if (socket.peek()?.tell("presence", presence)) return;
+  if (socket.peek()?.configure("presence", presence)) return;
 
   // A gateway of another release may refuse the field.
   const body = { ...presence, lasting: !isPageOld.peek() || undefined };
-  const answer = await ask("PUT", `/v1/me/clients/${CLIENT}`, { body }).catch(() => null);
-  if (answer?.status === 200) hearPresent({ lasting: false, ...answer.body, people });
+  const response = await ask("PUT", `/v1/me/clients/${CLIENT}`, { body }).catch(() => null);
+  if (response?.status === 200) hearPresent({ lasting: false, ...response.body, people });
 }
 
-/** The answer to a report. @param {{ people: string[], active: string[], lasting?: boolean }} answer */
+/** The response to a report. @param {{ people: string[], active: string[], lasting?: boolean }} response */
 export function hearPresent({ people, active: present, lasting = true }) {
   if (lasting) dueAt = Date.now() + LASTING_MS;
   for (const handle of people) active.set(handle, present.includes(handle));
@@ -86,15 +86,15 @@ export function endTyping(user) {
   if (typing.peek().some((one) => one.user === user)) typing.value = typing.peek().filter((one) => one.user !== user);
 }
 
-/** @param {Signal} news */
-export function hearSignal(news) {
-  if (news.type === "presence") return active.set(news.user, Boolean(news.active));
-  typing.value = [...typing.peek().filter(({ user }) => user !== news.user), news];
-  setTimeout(() => typing.peek().includes(news) && endTyping(news.user), TYPING_SHOWN_MS);
+/** @param {Signal} update */
+export function hearSignal(update) {
+  if (update.type === "presence") return active.set(update.user, Boolean(update.active));
+  typing.value = [...typing.peek().filter(({ user }) => user !== update.user), update];
+  setTimeout(() => typing.peek().includes(update) && endTyping(update.user), TYPING_SHOWN_MS);
 }
 
 /** @param {Place} place */
-export function tellTyping({ channel: key, thread }) {
+export function sendTyping({ channel: key, thread }) {
   if (!isShared() || Date.now() - typedAt < TYPING_EVERY_MS) return;
   typedAt = Date.now();
   ask("POST", withQuery(`${channelApi(key)}/typing`, { thread })).catch(() => null);

@@ -1,6 +1,10 @@
-// A copy of the session, the sidebar and the recent messages in the browser. With it, the page opens at once, and
-// without a network. All of it counts as stale, and is checked when the server answers.
-// It has nothing of a conversation that the user may no longer read, and is rewritten at once when the page learns of that.
+// A copy of the session, the sidebar and the recent messages in the browser. With it, the web app opens at once, and
+// without a network. All of it counts as stale, and is checked when the server responds.
+// It has nothing of a conversation that the user may no longer read, and is rewritten at once when the web app learns of that.
+//
+// The snapshot is written every 10 s and when the tab is hidden, and is dropped when the outbox needs its space. A
+// mirror of more than 1,000,000 characters is left out, because a truncated one would lose items. If a member has
+// become a guest, or the reverse, the web app drops the snapshot and starts again.
 
 import { effect, untracked } from "../lib/signal.js";
 import { mirror } from "./changes.js";
@@ -88,7 +92,7 @@ export function saveSnapshot() {
   if (me() && isJoinedKnown.value) write(SNAPSHOT, take());
 }
 
-/** Erases a conversation when access to it ends. If that happened while the page was closed, only the list tells it. */
+/** Erases a conversation when access to it ends. If that happened while the web app was closed, only the list tells it. */
 export function followAccess() {
   let before = joined.peek();
   joined.subscribe(() => {

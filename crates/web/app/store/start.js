@@ -14,7 +14,7 @@ import { loadInbox, summary } from "./inbox.js";
 import { isJoined, isJoinedKnown, joined, loadJoined } from "./joined.js";
 import { named } from "./named.js";
 import { resumeOutbox } from "./outbox.js";
-import { learnPerson, retellPeople, tellPeople } from "./people.js";
+import { followPeople, learnPerson, refollowPeople } from "./people.js";
 import { openChannel } from "./router.js";
 import {
   confirmed,
@@ -27,7 +27,7 @@ import {
   session,
   sessionPosition,
 } from "./session.js";
-import { shareDrafts } from "./shared-drafts.js";
+import { syncDrafts } from "./shared-drafts.js";
 import { CLIENT, hearPresent, hearSignal, reportSoon, startSignals } from "./signals.js";
 import { followAccess, restoreSnapshot, saveSnapshot } from "./snapshot.js";
 import { resetTimelines } from "./timelines.js";
@@ -35,7 +35,7 @@ import { startPositions } from "./unread.js";
 
 const SAVE_EVERY_MS = 10_000;
 const SPREAD_MS = 3_000;
-/** The page goes on without a session after this silence, and without a socket after `GATE_MS`. */
+/** The web app goes on without a session after this silence, and without a socket after `GATE_MS`. */
 const SILENCE_MS = 3_000;
 const GATE_MS = 1_000;
 /** @type {typeof APP_SIGNALS} */
@@ -63,10 +63,10 @@ function connect(version) {
   const canFilter = isShared() && (sessionPosition() || summary.peek());
   const line = new Socket({
     event: hearEvent,
-    signal: (news) => (SIGNALS[news.type] ?? hearSignal)(news),
+    signal: (update) => (SIGNALS[update.type] ?? hearSignal)(update),
     reset: () => [loadSession(), hearReset()],
     gap: (key) => isJoined(key) || resetTimelines(key),
-    untold: retellPeople,
+    settingRefused: refollowPeople,
     signedOut: () => link.onUnauthorized(),
     status(status) {
       isCut.value = status.state === "offline";
@@ -75,7 +75,7 @@ function connect(version) {
     hello({ page, user }) {
       // Another tab has signed in as somebody else.
       if (user && user !== me()) return restart();
-      tellPeople();
+      followPeople();
       openGate();
       // The session was read while the cluster had no primary.
       if (isShared() && !sessionPosition()) loadSession();
@@ -87,7 +87,7 @@ function connect(version) {
     },
   }, { client: CLIENT, position: sessionPosition(), channels: canFilter ? followed : null });
   socket.value = line;
-  // The page has heard nothing of these channels meanwhile.
+  // The web app has heard nothing of these channels meanwhile.
   const refreshNamed = () => {
     if (!isJoinedKnown.peek()) return;
     for (const key of named.peek()) if (!followed.includes(key) && !joined.peek().has(key)) refreshChannel(key);
@@ -108,12 +108,12 @@ function keepSnapshots() {
   followAccess();
   setInterval(() => document.hidden || saveSnapshot(), SAVE_EVERY_MS);
   addEventListener("pagehide", saveSnapshot);
-  // A phone ends a hidden page without a word.
+  // A phone ends a hidden tab without a word.
   document.addEventListener("visibilitychange", () => document.hidden && saveSnapshot());
   onEvent(({ type }) => type === "message_deleted" && document.hidden && setTimeout(saveSnapshot, SAVE_EVERY_MS));
 }
 
-/** @param {string} version the version of the page's files */
+/** @param {string} version the version of the web app's files */
 export function startStore(version) {
   let isStarted = false;
   // The events begin at the session's position, so no read may be older. The first reads also wait for the socket,
@@ -136,7 +136,7 @@ export function startStore(version) {
     startSignals(openChannel);
     watchHealth();
   });
-  confirmed.then(() => isShared() && shareDrafts());
+  confirmed.then(() => isShared() && syncDrafts());
   guarded(restoreSnapshot);
   loadSession();
 }

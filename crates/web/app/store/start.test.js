@@ -58,7 +58,7 @@ Object.assign(globalThis, {
   },
 });
 
-/** Lets time pass, and gives what the page has sent. */
+/** Lets time pass, and gives what the web app has sent. */
 async function pass(ms = 0) {
   for (const end = now + ms;;) {
     for (let turn = 0; turn < 100; turn += 1) await null;
@@ -72,7 +72,7 @@ async function pass(ms = 0) {
 
 const hear = (news) => line.onmessage({ data: JSON.stringify(news) });
 const greet = (takes = ["people", "presence"]) => hear({ type: "hello", user: "ada", takes });
-const answer = (path, body, status = 200) => hear({ type: "answer", n: numbers.get(path), status, body });
+const response = (path, body, status = 200) => hear({ type: "answer", n: numbers.get(path), status, body });
 const respond = (status, body, headers) =>
   answerFetch({ status, ok: status === 200, headers: new Headers(headers), json: () => Promise.resolve(body) });
 const defer = (seconds) => respond(429, { code: "wait_your_turn" }, { "Retry-After": seconds });
@@ -133,13 +133,13 @@ test("a start takes one wave, and one lookup of the people who are stale or new"
     "/v1/me/changes?since=old&lists=true&people=bob,eve&people_since=older",
   ]);
 
-  answer("/v1/me/changes", { ...NOTHING_NEW, lists: LISTS, stale_people: ["eve"] });
-  answer("/v1/directory/channels", { channels: [{ name: "general", member_count: 3 }] });
+  response("/v1/me/changes", { ...NOTHING_NEW, lists: LISTS, stale_people: ["eve"] });
+  response("/v1/directory/channels", { channels: [{ name: "general", member_count: 3 }] });
   assert.deepEqual(await pass(100), ["follow general"]);
-  answer("/messages", { author: "tom" });
+  response("/messages", { author: "tom" });
   assert.deepEqual(await pass(), ["people bob,eve,tom", "/v1/directory/users?names=eve,tom"]);
 
-  answer("/v1/directory/users", { users: [{ handle: "eve" }, { handle: "tom" }] });
+  response("/v1/directory/users", { users: [{ handle: "eve" }, { handle: "tom" }] });
   assert.deepEqual(await pass(10_000), ["presence"]);
   assert.deepEqual([nameOf("bob"), isActive("bob"), isSaved(id(1))], ["Bob", true, true]);
   assert.deepEqual([newItems.value, channel("general").member_count], [INBOX.items, 3]);
@@ -159,7 +159,7 @@ test("a read position causes a call only if it moves back", async () => {
 
   hear({ ...event, read: id(1), read_revision: id(4) });
   assert.deepEqual(await pass(), ["/v1/me/changes?since=new"]);
-  answer("/v1/me/changes", NOTHING_NEW);
+  response("/v1/me/changes", NOTHING_NEW);
   assert.deepEqual([await pass(500), newItems.value], [[], INBOX.items]);
 });
 
@@ -170,9 +170,9 @@ test("callers share a request that leaves after their calls", async () => {
   assert.equal((await pass()).length, 1);
 
   callTwice();
-  answer("/v1/me/changes", NOTHING_NEW);
+  response("/v1/me/changes", NOTHING_NEW);
   assert.deepEqual([(await pass(500)).length, answered], [1, 1]);
-  answer("/v1/me/changes", NOTHING_NEW);
+  response("/v1/me/changes", NOTHING_NEW);
   assert.deepEqual([(await pass(500)).length, answered], [0, 2]);
 });
 
@@ -185,10 +185,10 @@ test("a small list is read from its route if it is left out, or has changed sinc
   ]);
 
   hear({ type: "sidebar_changed", id: "1-4" });
-  answer("/v1/directory/channels", { channels: [] });
-  answer("/v1/me/changes", { ...NOTHING_NEW, lists: { ...LISTS, drafts: null }, stale_people: [] });
+  response("/v1/directory/channels", { channels: [] });
+  response("/v1/me/changes", { ...NOTHING_NEW, lists: { ...LISTS, drafts: null }, stale_people: [] });
   assert.deepEqual((await pass(1_000)).sort(), ["/v1/drafts", "/v1/me/sidebar"]);
-  for (const path of ["/v1/drafts", "/v1/me/sidebar"]) answer(path, { drafts: [], sections: [] });
+  for (const path of ["/v1/drafts", "/v1/me/sidebar"]) response(path, { drafts: [], sections: [] });
 });
 
 test("the snapshot has the whole mirror or none", () => {
@@ -206,21 +206,21 @@ test("a person who is no longer named is read again when shown", async () => {
   for (let hundred = 0; hundred < 5; hundred += 1) {
     for (let one = 0; one < 100; one += 1) nameOf(`p${hundred}-${one}`);
     await pass();
-    answer("/v1/directory/users", { users: [] });
+    response("/v1/directory/users", { users: [] });
   }
 
   nameOf("tom");
   const [named, lookup] = await pass();
   assert.match(named, /^people bob,eve,(p[\d-]+,){497}tom$/);
   assert.equal(lookup, "/v1/directory/users?names=tom");
-  answer("/v1/directory/users", { users: [] });
+  response("/v1/directory/users", { users: [] });
 });
 
 test("the former name of a person whom the page does not follow mentions nobody", async () => {
   const resolved = async (...handles) => {
     const result = resolveNames("@Robin");
     await pass();
-    answer("/v1/directory/users", { users: handles.map((handle) => ({ handle, display_name: "Robin" })) });
+    response("/v1/directory/users", { users: handles.map((handle) => ({ handle, display_name: "Robin" })) });
     return (await result).text;
   };
 
@@ -235,7 +235,7 @@ test("after a refused setting, the people are named and read again", async () =>
 
   assert.match(named, /^people bob,eve,/);
   assert.equal(lookup, "/v1/directory/users?names=bob,eve");
-  answer("/v1/directory/users", { users: [] });
+  response("/v1/directory/users", { users: [] });
 });
 
 test("a line that takes no settings leaves the presence to a request", async () => {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import "../../tools/gateway.js";
 import { endStatus, hearStatus, statusesIn } from "./agents.js";
-import { hearOfChange, hearOfPiece, learnPosted, peekMessage } from "./messages.js";
+import { hearOfChange, hearOfChunk, learnPosted, peekMessage } from "./messages.js";
 import { arrivesWith, notOlder } from "./streams.js";
 
 const base = { id: "1700000000.000001", channel: "general", user: "scout", starred_by: [] };
@@ -24,11 +24,11 @@ test("pieces are drawn once a frame, and the end overtakes them", () => {
   const frames = [];
   globalThis.requestAnimationFrame = (draw) => frames.push(draw);
   learnPosted(growing(0, "…"));
-  for (const piece of [growing(1, "a"), growing(2, "ab")]) hearOfPiece(piece);
+  for (const chunk of [growing(1, "a"), growing(2, "ab")]) hearOfChunk(chunk);
   assert.deepEqual([frames.length, peekMessage(base.id).text], [1, "…"]);
   frames.pop()();
   assert.equal(peekMessage(base.id).text, "ab");
-  hearOfPiece(growing(3, "ab."));
+  hearOfChunk(growing(3, "ab."));
   hearOfChange(base.id, finished);
   frames.pop()();
   assert.deepEqual([peekMessage(base.id).text, peekMessage(base.id).stream], ["abc", finished.stream]);

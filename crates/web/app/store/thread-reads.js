@@ -14,7 +14,7 @@ import { idAt, readUpTo } from "./unread.js";
 export const visitedFrom = new Table();
 /** The positions that this tab has stored. @type {Table<string>} */
 export const threadReads = new Table();
-/** The newest reply of others in each thread, as events and "All unread" have told it. */
+/** The newest reply of others in each thread, as events and "All unread" have reported it. */
 export const lastReplies = signal(/** @type {Map<string, { channel: string, last: string }>} */ (new Map()));
 /** Null if the server has refused. @type {Table<ThreadState | null>} */
 const states = new Table();

@@ -1,7 +1,10 @@
 // A window over the messages of a conversation, or over the replies of a thread. It has no gap and no double:
 // - Reads run one after the other, so a page always joins the edge for which it was asked.
 // - A new message is added only inside the window, or at an edge that is the conversation's own.
-// - Messages that arrive during a read are added again after it, because its answer may be older.
+// - Messages that arrive during a read are added again after it, because its response may be older.
+//
+// A message that changes during a read is read again. After a `reset`, the window is stale, and takes no events until
+// it has been read again.
 
 import { signal } from "../lib/signal.js";
 import { isGone, isInChannel, learnPosted, peekMessage, readPage, reread } from "./messages.js";
@@ -49,7 +52,7 @@ export class Timeline {
   isFollowing = true;
   /** Events may be missing, so the window takes none until it is read again. */
   isStale = false;
-  /** No message is missing up to this id. The answer to the user's own post can overtake the events before it. */
+  /** No message is missing up to this id. The response to the user's own post can overtake the events before it. */
   completeTo = "";
   /** The number of views that show it. */
   views = 0;
@@ -133,17 +136,17 @@ export class Timeline {
     if (this.views) this.refresh();
   }
 
-  /** A new message. The answer to the user's own post is shown also in a stale window. @param {Message} message */
-  add(message, isAnswer = false) {
+  /** A new message. The response to the user's own post is shown also in a stale window. @param {Message} message */
+  add(message, isResponse = false) {
     if (!this.shows(message)) return;
     this.#heard?.push(message);
-    if (!isAnswer) this.#reach(message.id);
-    if (this.isStale && !isAnswer) return;
+    if (!isResponse) this.#extendTo(message.id);
+    if (this.isStale && !isResponse) return;
     const window = withId(this.window.peek(), message.id);
     this.window.value = trimmed(window, window.isAtEnd && this.isFollowing, this.views ? WINDOW_MAX : PAGE);
   }
 
-  #reach(id = "") {
+  #extendTo(id = "") {
     if (id > this.completeTo) this.completeTo = id;
   }
 
@@ -192,7 +195,7 @@ export class Timeline {
       const page = await this.#read(isNewer ? { order: "asc", after: from } : { order: "desc", before: from });
       // New messages may have pushed the edge out of a full window.
       if (edge() !== from) return null;
-      this.#reach(page.ids.at(-1));
+      this.#extendTo(page.ids.at(-1));
       const window = this.window.peek();
       const ids = isNewer ? [...window.ids, ...page.ids] : [...page.ids, ...window.ids];
       return trimmed({ ...window, ids, [isNewer ? "isAtEnd" : "isAtStart"]: page.isLast }, isNewer);
@@ -216,7 +219,7 @@ export class Timeline {
       this.#heard = null;
       this.#waiting.delete(name);
       if (!next) return;
-      if (isWhole) this.#reach(next.ids.at(-1));
+      if (isWhole) this.#extendTo(next.ids.at(-1));
       if (isWhole) this.isStale = resets !== this.#resets;
       const late = this.isStale ? [] : heard;
       for (const message of late) if (!peekMessage(message.id)) learnPosted(message);

@@ -1,4 +1,4 @@
-// Random posts, edits, scrolling, lost answers, reconnections and resets. `SEED=7` runs one seed, `SEEDS=500` more.
+// Random posts, edits, scrolling, lost responses, reconnections and resets. `SEED=7` runs one seed, `SEEDS=500` more.
 
 import assert from "node:assert";
 import { test } from "node:test";
@@ -50,9 +50,18 @@ class World {
 
   step() {
     const { gateway, timeline, random, any } = this;
-    const answer = () => any(gateway.requests)?.answer();
+    const response = () => any(gateway.requests)?.answer();
     const run = () => any(gateway.requests)?.run();
-    const often = [answer, answer, answer, run, run, () => this.hear(1 + random(3)), () => this.hear(200), endPauses];
+    const often = [
+      response,
+      response,
+      response,
+      run,
+      run,
+      () => this.hear(1 + random(3)),
+      () => this.hear(200),
+      endPauses,
+    ];
     const sometimes = [
       () => this.postMany(1),
       () => this.postMany(random(4) ? 3 : 150),

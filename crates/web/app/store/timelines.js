@@ -96,7 +96,7 @@ function sweepIfDue() {
   if (countMessages() > sweepAt && !isReading()) sweep();
 }
 
-/** A new message, from an event or from the answer to a post. @param {Message} message @param {object} [receipt] */
+/** A new message, from an event or from the response to a post. @param {Message} message @param {object} [receipt] */
 export function addMessage(message, receipt) {
   sweepIfDue();
   learnPosted(message, receipt);

@@ -1,6 +1,6 @@
-// Finds the people whose names a text has, before the text is sent. The page knows only some people, so the server searches.
+// Finds the people whose names a text has, before the text is sent. The web app knows only some people, so the server searches.
 
-import { ANSWER_MS, ApiError } from "../api/client.js";
+import { ApiError, TIMEOUT_MS } from "../api/client.js";
 import { enumerated, plural, t } from "../lib/language.js";
 import { isOfWord, letterAt } from "../text/letters.js";
 import { typedNames, withUsernames } from "../text/typed-names.js";
@@ -51,7 +51,7 @@ const withCurrentNames = (found) =>
  * @param {AbortSignal} [signal]
  */
 export async function resolveNames(typed, signal) {
-  // After a refusal, the people that the page knows must do.
+  // After a refusal, the people that the web app knows must do.
   const known = await lookUp(typed, signal).then(withCurrentNames, () => people.values());
   const { text, unknown, ambiguous: [first] } = withUsernames(typed, [...known, ...groups.peek()]);
   const error = first &&
@@ -62,17 +62,17 @@ export async function resolveNames(typed, signal) {
   return { text, unknown, error };
 }
 
-/** The same for a user who waits. It throws if a name is ambiguous, or there is no answer. @param {string} typed */
+/** The same for a user who waits. It throws if a name is ambiguous, or there is no response. @param {string} typed */
 export async function resolveNamesNow(typed) {
-  const late = AbortSignal.timeout(ANSWER_MS);
+  const late = AbortSignal.timeout(TIMEOUT_MS);
   const resolved = await resolveNames(typed, late);
   if (late.aborted) throw new ApiError();
   if (resolved.error) throw new Error(resolved.error);
   return resolved;
 }
 
-/** In an open cluster, anybody may sign in under such a name later. @param {string[]} unknown */
-export function tellOfUnknown(unknown) {
+/** In a cluster without accounts, anybody may sign in under such a name later. @param {string[]} unknown */
+export function warnOfUnknown(unknown) {
   const names = [...new Set(unknown)];
   if (!names.length || !isShared()) return;
   // A guest must not learn whether the name exists.

@@ -53,7 +53,7 @@ async function isOutside(channel, { key, member_count: count }) {
 }
 
 /** @param {string} channel @param {string[]} names @param {boolean} offersToAdd */
-async function findUnreached(channel, names, offersToAdd) {
+async function findUnnotified(channel, names, offersToAdd) {
   const { outsiders, unjoined } = await findAbsent(channel, names.filter((name) => !findGroup(name)));
   const unreached = outsiders.filter(({ disabled }) => disabled || !offersToAdd).map(({ handle }) => handle);
   for (const group of names.flatMap((name) => findGroup(name) ?? [])) {
@@ -69,16 +69,16 @@ const named = (names) => listed(names.slice(0, NAMED_MAX).map((name) => `@${name
  * For a stored text, with usernames. `before` is the text that an edit has replaced. `posted` is a new message.
  * @param {string} channel @param {string} text @param {{ before?: string, posted?: Message }} options
  */
-export async function tellOfUnreached(channel, text, { before, posted } = {}) {
+export async function warnOfUnnotified(channel, text, { before, posted } = {}) {
   if (!isShared()) return;
 
   const old = [me(), ...mentioned(before ?? "")];
   const added = mentioned(text).filter((name) => !old.includes(name));
   const offersToAdd = Boolean(posted && [...addOffers].some((covers) => covers(posted)));
-  const { unreached = [], unjoined = [] } = await findUnreached(channel, added, offersToAdd).catch(() => null) ?? {};
+  const { unreached = [], unjoined = [] } = await findUnnotified(channel, added, offersToAdd).catch(() => null) ?? {};
   const mention = before !== undefined && !isDirect(channel) && !callOfEverybody(before) && callOfEverybody(text);
 
-  const news = [
+  const warnings = [
     unreached.length > 0 &&
     t("Not notified: {names}. A mention reaches only people who can read the conversation.", {
       names: named(unreached),
@@ -87,5 +87,5 @@ export async function tellOfUnreached(channel, text, { before, posted } = {}) {
     plural(unjoined.length, "{names} has not joined yet.", "{names} have not joined yet.", { names: named(unjoined) }),
     mention && t("{mention} in an edit notifies nobody. Send a new message for that.", { mention }),
   ].filter(Boolean);
-  if (news.length) notify(news.join(" "));
+  if (warnings.length) notify(warnings.join(" "));
 }

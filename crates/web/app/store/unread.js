@@ -1,13 +1,13 @@
 // Unread messages: how far each conversation is read, its newest message, and how many later ones mention the user.
-// A closed cluster stores the positions (`positions.js`). In an open one, the browser keeps them.
+// A cluster with accounts stores the positions (`positions.js`). In an open one, the browser keeps them.
 
-import { ANSWER_MS, ask, bodyOf, channelApi, fetchHere, getOrNull, userHeaders } from "../api/client.js";
+import { ask, bodyOf, channelApi, fetchHere, getOrNull, TIMEOUT_MS, userHeaders } from "../api/client.js";
 import { Table } from "../lib/signal.js";
 import { onOtherTab, read, write } from "./keep.js";
 import { readPage } from "./messages.js";
 import { Positions } from "./positions.js";
 import { isShared, me } from "./session.js";
-/** @import { Surroundings, Told } from "./positions.js" */
+/** @import { Surroundings, Reported } from "./positions.js" */
 
 /** @typedef {{ read?: string | null, newest?: string | null, mentions: number }} Unread */
 
@@ -85,9 +85,15 @@ async function putAndLeave(path, body) {
   const headers = userHeaders();
   if (body) headers["Content-Type"] = "application/json";
 
-  const signal = AbortSignal.timeout(ANSWER_MS);
-  const answer = await fetchHere(path, { method: "PUT", headers, body: JSON.stringify(body), keepalive: true, signal });
-  return { status: answer.status, body: bodyOf(answer.status, await answer.text()) };
+  const signal = AbortSignal.timeout(TIMEOUT_MS);
+  const response = await fetchHere(path, {
+    method: "PUT",
+    headers,
+    body: JSON.stringify(body),
+    keepalive: true,
+    signal,
+  });
+  return { status: response.status, body: bodyOf(response.status, await response.text()) };
 }
 
 /** @param {string} key @param {string} id */
@@ -141,24 +147,24 @@ export async function passUnshown(key, id) {
   if (page?.messages.length && page.messages[0].id <= readUpTo(key)) markRead(key, id);
 }
 
-/** Call it before a request for the user's conversations leaves. Gives the function that takes the answer. */
+/** Call it before a request for the user's conversations leaves. Gives the function that takes the response. */
 export function expectUnread() {
   const learnPositions = positions.expect();
   const newestBefore = new Map(unread.keys().map((key) => [key, unread.peek(key)?.newest]));
-  return (/** @type {(Unread & Told & { name: string })[]} */ conversations, /** @type {boolean} */ isWhole) => {
+  return (/** @type {(Unread & Reported & { name: string })[]} */ conversations, /** @type {boolean} */ isWhole) => {
     learnPositions(conversations, isWhole);
     for (const one of conversations) {
       // The newest message may have moved away or expired. Only an event since the request can know a later one.
       if (unread.peek(one.name)?.newest === newestBefore.get(one.name)) change(one.name, { newest: one.newest });
-      learnNews(one.name, one);
+      learnUnread(one.name, one);
     }
   };
 }
 
 /** @param {string} key @param {Unread} known */
-function learnNews(key, known) {
+function learnUnread(key, known) {
   const own = unread.peek(key)?.read ?? "";
-  // Events may have overtaken the answer, and the cluster counts from its own position.
+  // Events may have overtaken the response, and the cluster counts from its own position.
   const mayLack = (unread.peek(key)?.newest ?? "") > (known.newest ?? "") || own < (known.read ?? "");
   const mentions = mayLack ? Math.max(known.mentions, mentionsIn(key)) : known.mentions;
 
@@ -166,7 +172,7 @@ function learnNews(key, known) {
   change(key, { mentions: own > (known.read ?? "") && !hasUnread(key) ? 0 : mentions });
 }
 
-/** Takes a `conversation_read`. @param {Told & { channel?: { name: string } | null }} event */
+/** Takes a `conversation_read`. @param {Reported & { channel?: { name: string } | null }} event */
 export function hearOfRead({ channel, read, read_revision }) {
   if (!channel || !read) return;
   if (isShared()) return positions.hear(channel.name, { read, read_revision });
@@ -201,5 +207,5 @@ onOtherTab((name) => {
   else if (name === ownName() && !isShared()) loadOwnPositions();
 });
 addEventListener("pagehide", () => positions.send(true));
-// A phone ends a hidden page without a word.
+// A phone ends a hidden tab without a word.
 addEventListener("visibilitychange", () => document.hidden && positions.send(true));

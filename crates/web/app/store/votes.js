@@ -9,7 +9,7 @@ import { me } from "./session.js";
 /** @import { Poll } from "../api/types.js" */
 /** @import { Kind } from "./queue.js" */
 
-/** As the server has told them. @type {Table<number[]>} */
+/** As the server has sent them. @type {Table<number[]>} */
 const stored = new Table();
 /** @type {Guesses<number[]>} */
 const sending = new Guesses();
@@ -29,9 +29,9 @@ export function ownVote(id, poll) {
 /** @param {string} id */
 export async function loadVote(id) {
   const before = stored.peek(id);
-  const answer = await getOrNull(`/v1/messages/${id}/vote`);
-  // The answer may be older than a vote that was stored meanwhile.
-  if (answer && stored.peek(id) === before) stored.set(id, answer.options);
+  const response = await getOrNull(`/v1/messages/${id}/vote`);
+  // The response may be older than a vote that was stored meanwhile.
+  if (response && stored.peek(id) === before) stored.set(id, response.options);
 }
 
 /** @type {Kind<{ id: string, options: number[] }>} */

@@ -35,11 +35,11 @@ export const fenceFor = (code) => code.includes("```") ? "````" : "```";
 
 let copied = "";
 
-/** The text for other programs. The page remembers the markup, so that a paste brings its formats back. @param {string} markup */
+/** The text for other programs. The web app remembers the markup, so that a paste brings its formats back. @param {string} markup */
 export function forClipboard(markup) {
   copied = markup;
   return withoutGuards(markup);
 }
 
-/** The markup of a pasted text, if this page has copied it. @param {string} plain */
+/** The markup of a pasted text, if this tab has copied it. @param {string} plain */
 export const copiedMarkup = (plain) => withoutGuards(plain) === withoutGuards(copied) ? copied : undefined;

@@ -3,7 +3,7 @@
 const SCREEN = /^\/(c|search|files|stars|inbox|threads|later|people|channels)([/?#]|$)/;
 const MESSAGE = /^\/c\/[^/?#]+\/(\d{10}\.\d{6})\/?(\?|#|$)/;
 
-/** The path of a link to one of the page's screens. @param {string} href @param {string[]} servers their addresses */
+/** The path of a link to one of the web app's screens. @param {string} href @param {string[]} servers their addresses */
 export function ownPath(href, servers) {
   return servers.filter((server) => href.startsWith(server))
     .map((server) => href.slice(server.length - Number(server.endsWith("/"))))

@@ -1,4 +1,4 @@
-// Tests the page's parser with the table of cases that also tests the server's.
+// Tests the web app's parser with the table of cases that also tests the server's.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";

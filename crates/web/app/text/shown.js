@@ -1,5 +1,5 @@
 // Links `www.` and mail addresses, and drops guards, so that a reader copies no invisible characters.
-// Only the page does. It follows the parser, so mentions and the texts that programs get do not depend on it.
+// Only the web app does. It follows the parser, so mentions and the texts that programs get do not depend on it.
 
 /** @import { Span } from "./parts.js" */
 import { withoutGuards } from "./guards.js";

@@ -1,4 +1,4 @@
-// Finds the tables of GitHub's Markdown among the lines of a text. Only the page does: for the server they stay lines.
+// Finds the tables of GitHub's Markdown among the lines of a text. Only the web app does: for the server they stay lines.
 
 /** @import { Block, Table } from "./parts.js" */
 import { spansOf, tokensOf } from "./inline.js";

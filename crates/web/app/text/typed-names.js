@@ -1,4 +1,4 @@
-// Turns names that are typed as the page shows them, such as `@Inês Carvalho`, into mentions of usernames.
+// Turns names that are typed as the web app shows them, such as `@Inês Carvalho`, into mentions of usernames.
 
 import { fold } from "./found.js";
 import { isLetter, isOfWord, isUnspaced, letterAt } from "./letters.js";

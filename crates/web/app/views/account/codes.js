@@ -7,36 +7,36 @@ import { openDialog } from "../ui/dialog.js";
 import { Field, Form, Secret } from "../ui/form.js";
 import { qrCode } from "../ui/qr.js";
 /** @import { KnownPath } from "../../api/routes.js" */
-/** @import { Answer } from "../../api/client.js" */
+/** @import { ApiResponse } from "../../api/client.js" */
 /** @import { ProposedFactor } from "../../api/types.js" */
 /** @import { Child } from "../../lib/dom.js" */
 
-/** Sends the request with these further fields. @typedef {(fields: object) => Promise<Answer>} Repeat */
+/** Sends the request with these further fields. @typedef {(fields: object) => Promise<ApiResponse>} Repeat */
 
 const CANCELLED = { code: "cancelled", detail: t("Nothing was done, because this needs a one-time code.") };
 const CODE = { name: "one_time_code", autocomplete: "one-time-code", required: true, spellcheck: false, maxlength: 40 };
 
 /** Stays open after a wrong entry. @param {string} title @param {Repeat} repeat @param {Child[]} fields */
 async function askUntilRight(title, repeat, fields) {
-  /** @type {Promise<Answer | null> | null} */
+  /** @type {Promise<ApiResponse | null> | null} */
   let last = null;
-  const isFinal = (/** @type {Answer} */ { body }) =>
+  const isFinal = (/** @type {ApiResponse} */ { body }) =>
     !["wrong_code", "wrong_password", "too_many_tries"].includes(body.code);
   await openDialog({ title, class: "narrow" }, (close) => {
     const send = async (/** @type {object} */ typed) => {
       last = repeat(typed).catch(() => null);
-      const answer = await last;
-      return answer && isFinal(answer) ? close() : answer;
+      const response = await last;
+      return response && isFinal(response) ? close() : response;
     };
     const blame = { wrong_code: CODE.name, wrong_password: "password" };
     return h(Form, { testid: "one-time-code", action: t("Confirm"), cancel: close, blame, send }, fields);
   }).closed;
-  // A request that is under way counts even if the dialog was closed. Its answer may have the recovery codes.
-  const answer = /** @type {Answer | null} */ (await last);
-  return answer && isFinal(answer) ? answer : { status: 403, body: CANCELLED };
+  // A request that is under way counts even if the dialog was closed. Its response may have the recovery codes.
+  const response = /** @type {ApiResponse | null} */ (await last);
+  return response && isFinal(response) ? response : { status: 403, body: CANCELLED };
 }
 
-/** @param {Answer} answer */
+/** @param {ApiResponse} response */
 export async function showRecoveryCodes({ body: { recovery_codes } }) {
   if (!recovery_codes) return;
   const label = t("Each signs you in once without your app. Keep them in a safe place: you cannot see them again.");
@@ -52,7 +52,7 @@ export async function showRecoveryCodes({ body: { recovery_codes } }) {
  * @param {{ reason?: string, more?: Child }} options
  */
 export async function setUpFactor({ handle, secret }, repeat, { reason = "", more }) {
-  /** @type {Answer<ProposedFactor>} */
+  /** @type {ApiResponse<ProposedFactor>} */
   const proposed = await askOverHttp("POST", "/v1/second-factor/secret", { body: { handle, secret } });
   if (proposed.status !== 200) return proposed;
   const { factor_secret, uri, qr } = proposed.body;
@@ -61,7 +61,7 @@ export async function setUpFactor({ handle, secret }, repeat, { reason = "", mor
     { class: "link", href: uri, "data-testid": "factor-secret" },
     factor_secret.replace(/.{4}\B/g, "$& "),
   );
-  const answer = await askUntilRight(
+  const response = await askUntilRight(
     t("Set up two-factor authentication"),
     (typed) => repeat({ ...typed, factor_secret }),
     [
@@ -77,16 +77,16 @@ export async function setUpFactor({ handle, secret }, repeat, { reason = "", mor
       more,
     ],
   );
-  await showRecoveryCodes(answer);
-  return answer;
+  await showRecoveryCodes(response);
+  return response;
 }
 
 /**
- * Sends a request, and asks for the second factor if the gateway wants it. It rejects if there is no first answer.
+ * Sends a request, and asks for the second factor if the gateway wants it. It rejects if there is no first response.
  * @template {string} Method
  * @template {string} Path
  * @param {Method} method @param {KnownPath<Method, Path>} path @param {Record<string, any>} [body]
- * @returns {Promise<Answer>}
+ * @returns {Promise<ApiResponse>}
  */
 export async function askWithCode(method, path, body) {
   const first = await askOverHttp(method, path, { body });

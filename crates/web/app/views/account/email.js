@@ -26,9 +26,9 @@ async function confirm(code) {
 /** @param {Record<string, string>} fields */
 async function send({ email }) {
   if (email.trim() === session.value?.email) return toast(t("This address is confirmed already."));
-  const answer = await askWithPassword("PUT", "/v1/me/email", { email });
+  const response = await askWithPassword("PUT", "/v1/me/email", { email });
   await loadSession();
-  return answer;
+  return response;
 }
 
 async function remove() {

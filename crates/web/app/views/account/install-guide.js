@@ -1,4 +1,4 @@
-// The steps that install the page on an iPhone or iPad, where no page may ask for that.
+// The steps that install the web app on an iPhone or iPad, where no page may ask for that.
 
 import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";

@@ -1,4 +1,4 @@
-// The button that installs the page, and its row on a phone's Home.
+// The button that installs the web app, and its row on a phone's Home.
 
 import { promptToInstall, wayToInstall } from "../../install/app.js";
 import { h } from "../../lib/dom.js";

@@ -60,9 +60,9 @@ function Arrived() {
 /** The password is set already, so a failure here must not keep the user out. @param {string} name @param {Blob | null} picture */
 async function saveProfile(name, picture) {
   let trouble = "";
-  const save = async (/** @type {Promise<import("../../api/client.js").Answer>} */ sent) => {
-    const answer = await sent.catch(() => null);
-    if (answer?.status !== 200) trouble = errorOf(answer);
+  const save = async (/** @type {Promise<import("../../api/client.js").ApiResponse>} */ sent) => {
+    const response = await sent.catch(() => null);
+    if (response?.status !== 200) trouble = errorOf(response);
   };
   if (name) await save(askOverHttp("PATCH", "/v1/me", { body: { display_name: name } }));
   if (picture) await save(askOverHttp("PUT", "/v1/me/picture", { body: picture }));

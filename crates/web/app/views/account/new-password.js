@@ -1,4 +1,4 @@
-// Sets a password. This ends the session of the page's socket, so the page starts again with the new cookie.
+// Sets a password. This ends the session of the web app's socket, so the web app starts again with the new cookie.
 
 import { ApiError, link } from "../../api/client.js";
 import { t } from "../../lib/language.js";
@@ -23,12 +23,12 @@ export async function setPassword(body, then) {
   }
   const { onUnauthorized, user } = link;
   link.onUnauthorized = () => {};
-  // A link may belong to another account than this page.
+  // A link may belong to another account than this tab.
   if (body.secret) link.user = "";
-  const answer = await askWithCode("POST", body.code ? "/v1/team/join" : "/v1/password", body).catch(() => null);
-  if (answer?.status !== 200) {
+  const response = await askWithCode("POST", body.code ? "/v1/team/join" : "/v1/password", body).catch(() => null);
+  if (response?.status !== 200) {
     Object.assign(link, { onUnauthorized, user });
-    throw new ApiError(answer);
+    throw new ApiError(response);
   }
   write(NOTE, await then?.() ?? {});
   // The secret of the link is used up.

@@ -22,15 +22,15 @@ export function NewWebhook({ find, noteOf, create, onCreated, close }) {
   const [channel, setChannel] = useState("");
   const send = async () => {
     if (!channel) throw new Error(t("Choose a channel from the list first."));
-    const answer = await create(channel);
-    if (answer.status === 201) {
+    const response = await create(channel);
+    if (response.status === 201) {
       close();
       const label = t("Anyone with this address can post to {channel}. You cannot see it again.", {
         channel: labelOf(channel),
       });
-      onCreated({ title: t("Webhook URL"), label, secret: answer.body.url });
+      onCreated({ title: t("Webhook URL"), label, secret: response.body.url });
     }
-    return answer;
+    return response;
   };
 
   const field = { label: t("Post to"), name: "channel", placeholder: channel ? "" : t("Type a channel's name") };

@@ -1,4 +1,4 @@
-// The settings of notifications, and the offer to turn them on. The page asks for the permission nowhere else.
+// The settings of notifications, and the offer to turn them on. The web app asks for the permission nowhere else.
 
 import { isInstalled, wayToInstall } from "../../install/app.js";
 import { pushError, ringDevice } from "../../install/push.js";

@@ -9,10 +9,10 @@ import { Field, Form } from "../ui/form.js";
 import { askWithCode } from "./codes.js";
 import { offerNewSignIn } from "./single-sign-on.js";
 /** @import { KnownPath } from "../../api/routes.js" */
-/** @import { Answer } from "../../api/client.js" */
+/** @import { ApiResponse } from "../../api/client.js" */
 /** @import { Props } from "../../lib/dom.js" */
 
-/** Sends the request again, with this password. @typedef {(password: string) => Promise<Answer>} Repeat */
+/** Sends the request again, with this password. @typedef {(password: string) => Promise<ApiResponse>} Repeat */
 
 const CANCELLED = { code: "cancelled", detail: t("Nothing was done, because this needs your password.") };
 
@@ -50,17 +50,17 @@ function remember(password) {
   forgetting = setTimeout(() => remembered = null, REMEMBER_MS);
 }
 
-/** @param {Answer} answer */
+/** @param {ApiResponse} response */
 const isRefused = ({ body }) => ["wrong_password", "too_many_tries"].includes(body.code);
 
 /** Stays open after a wrong password. Null if the user cancels. @param {Repeat} repeat */
 async function askInDialog(repeat) {
-  let last = /** @type {Answer | null} */ (null);
+  let last = /** @type {ApiResponse | null} */ (null);
   await openDialog({ title: t("Confirm your password"), testid: "password-needed", class: "narrow" }, (close) => {
     const send = async (/** @type {Record<string, string>} */ { password }) => {
-      const answer = await repeat(password).catch(() => null);
-      if (!answer || isRefused(answer)) return answer;
-      last = answer;
+      const response = await repeat(password).catch(() => null);
+      if (!response || isRefused(response)) return response;
+      last = response;
       close();
     };
     const fields = [username(me()), passwordField(t("Password"), "current-password")];
@@ -71,22 +71,22 @@ async function askInDialog(repeat) {
 
 /** @param {Repeat} repeat */
 async function askUnlessRemembered(repeat) {
-  const answer = remembered && Date.now() < remembered.until && await repeat(remembered.password);
-  if (answer && !isRefused(answer)) return answer;
+  const response = remembered && Date.now() < remembered.until && await repeat(remembered.password);
+  if (response && !isRefused(response)) return response;
   remembered = null;
   return askInDialog(async (password) => {
-    const answer = await repeat(password);
-    if (answer.status < 300) remember(password);
-    return answer;
+    const response = await repeat(password);
+    if (response.status < 300) remember(password);
+    return response;
   });
 }
 
 /**
- * Gives the last answer, also a refusal. It rejects if a request outside the dialog has no answer.
+ * Gives the last response, also a refusal. It rejects if a request outside the dialog has no response.
  * @template {string} Method
  * @template {string} Path
  * @param {Method} method @param {KnownPath<Method, Path>} path @param {object} [body]
- * @returns {Promise<Answer>}
+ * @returns {Promise<ApiResponse>}
  */
 export async function askWithPassword(method, path, body, confirm = askInDialog) {
   const first = await askOverHttp(method, path, { body });

@@ -1,8 +1,8 @@
 // The quiet hours of single weekdays. They replace the usual ones on their day.
 
-import { browserZone } from "../../lib/days.js";
 import { h } from "../../lib/dom.js";
 import { locale, t } from "../../lib/language.js";
+import { browserZone } from "../../lib/time.js";
 import { session } from "../../store/session.js";
 import { Setting } from "../ui/setting.js";
 import { savePreference } from "./pause.js";

@@ -1,10 +1,10 @@
 // The quiet hours of each day.
 
-import { browserZone } from "../../lib/days.js";
 import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
+import { browserZone } from "../../lib/time.js";
 import { session } from "../../store/session.js";
-import { inTurn } from "../ui/saving.js";
+import { serialized } from "../ui/saving.js";
 import { Setting } from "../ui/setting.js";
 import { attempt } from "../ui/toast.js";
 import { savePreference } from "./pause.js";
@@ -16,7 +16,7 @@ export const NIGHT = { from: "22:00", to: "08:00" };
 /** @param {string} saved @param {Save} save */
 export function zoneNote(saved, save) {
   const zone = browserZone();
-  const change = { type: "button", class: "link", onClick: () => attempt(inTurn(() => save({ time_zone: zone }))) };
+  const change = { type: "button", class: "link", onClick: () => attempt(serialized(() => save({ time_zone: zone }))) };
   return [
     t("Time zone: {zone}.", { zone: saved }),
     " ",

@@ -10,7 +10,7 @@ import { Form } from "../ui/form.js";
 import { askAsAdmin } from "./password.js";
 /** @import { Passkey, PasskeyList, Token, TokenList } from "../../api/types.js" */
 
-/** A token can create further tokens while the page revokes it. */
+/** A token can create further tokens while the web app revokes it. */
 const ROUNDS_MAX = 5;
 
 /** How many passkeys this tab has removed here. Their list is in another part of the settings. */
@@ -24,9 +24,9 @@ export function tokenName({ kind, name }) {
 
 /** @returns {Promise<TokenList>} */
 async function tokenList() {
-  const answer = await askOverHttp("GET", "/v1/tokens").catch(() => null);
-  if (answer?.status !== 200) throw new ApiError(answer);
-  return answer.body;
+  const response = await askOverHttp("GET", "/v1/tokens").catch(() => null);
+  if (response?.status !== 200) throw new ApiError(response);
+  return response.body;
 }
 
 export const ownTokens = async () => (await tokenList()).tokens;
@@ -50,8 +50,8 @@ async function revokeTokens() {
 async function revokeAll(passkeys) {
   for (const { id } of passkeys) {
     // This asks for the password once, and not for each passkey.
-    const answer = await askAsAdmin("POST", `/v1/me/passkeys/${id}/remove`, {}).catch(() => null);
-    if (answer?.status !== 200 && answer?.body.code !== "passkey_not_found") throw new ApiError(answer);
+    const response = await askAsAdmin("POST", `/v1/me/passkeys/${id}/remove`, {}).catch(() => null);
+    if (response?.status !== 200 && response?.body.code !== "passkey_not_found") throw new ApiError(response);
     revokedPasskeys.value += 1;
   }
   await revokeTokens();

@@ -1,4 +1,4 @@
-// The sign-in. In an open cluster, a username is enough.
+// The sign-in. In a cluster without accounts, a username is enough.
 
 import { ApiError, askOverHttp, request } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
@@ -17,18 +17,18 @@ import { Welcome } from "./welcome.js";
 /** The gateway may first wait for a silent provider of single sign-on. */
 const PASSKEY_TIMEOUT_MS = 60_000;
 
-/** The server's sentence says "handle", which the page calls a username. @param {Record<string, string>} fields */
+/** The server's sentence says "handle", which the web app calls a username. @param {Record<string, string>} fields */
 async function send(fields) {
   // A Japanese keyboard may type full-width letters.
   const handle = fields.handle.normalize("NFKC");
-  const answer = await askWithCode("POST", "/v1/session", { ...fields, handle }).catch(() => null);
-  if (answer?.body.code === "wrong_password") {
+  const response = await askWithCode("POST", "/v1/session", { ...fields, handle }).catch(() => null);
+  if (response?.body.code === "wrong_password") {
     const isAddress = handle.indexOf("@") > 0;
     throw new Error(
       isAddress ? t("The address or the password is wrong.") : t("The username or the password is wrong."),
     );
   }
-  if (answer?.status !== 200) throw new ApiError(answer);
+  if (response?.status !== 200) throw new ApiError(response);
   await loadSession();
 }
 
@@ -37,8 +37,8 @@ async function sendPasskey() {
   if (challenge?.status !== 200) throw new ApiError(challenge);
 
   const proof = { body: await signChallenge(challenge.body), timeoutMs: PASSKEY_TIMEOUT_MS };
-  const answer = await askOverHttp("POST", "/v1/session/passkey", proof).catch(() => null);
-  if (answer?.status !== 200) throw new ApiError(answer);
+  const response = await askOverHttp("POST", "/v1/session/passkey", proof).catch(() => null);
+  if (response?.status !== 200) throw new ApiError(response);
   await loadSession();
 }
 

@@ -1,7 +1,7 @@
 // The question before the user signs out.
 
 import { t } from "../../lib/language.js";
-import { signOut } from "../../store/session.js";
+import { signOut } from "../../store/sign-out.js";
 import { confirmed } from "../ui/dialog.js";
 import { attempt } from "../ui/toast.js";
 

@@ -4,7 +4,7 @@ import { askOverHttp } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
 import { t } from "../../lib/language.js";
-import { seal, SNAPSHOT, write } from "../../store/keep.js";
+import { makeReadOnly, SNAPSHOT, write } from "../../store/keep.js";
 import { route } from "../../store/router.js";
 import { session } from "../../store/session.js";
 import { openDialog } from "../ui/dialog.js";
@@ -12,7 +12,7 @@ import { Form } from "../ui/form.js";
 import { errorOf } from "../ui/toast.js";
 import { askWithCode } from "./codes.js";
 import { Welcome } from "./welcome.js";
-/** @import { Answer } from "../../api/client.js" */
+/** @import { ApiResponse } from "../../api/client.js" */
 /** @import { SignInRules } from "../../api/types.js" */
 /** @import { Child } from "../../lib/dom.js" */
 
@@ -35,13 +35,13 @@ const wholeAddress = (next) => next.endsWith(`#${KEPT_ADDRESS}`) && sessionStora
 /** @returns {SignInRules} */
 export const rules = () => session.value?.sign_in ?? { passwords: "on", second_factor_required: false };
 
-/** @param {Answer | null} answer of `POST /v1/sso` */
-export function leaveForProvider(answer) {
-  if (answer?.status === 200) {
-    sessionStorage.setItem(FALLBACK, answer.body.fallback_url ?? "");
-    location.assign(answer.body.url);
+/** @param {ApiResponse | null} response of `POST /v1/sso` */
+export function leaveForProvider(response) {
+  if (response?.status === 200) {
+    sessionStorage.setItem(FALLBACK, response.body.fallback_url ?? "");
+    location.assign(response.body.url);
   }
-  return answer;
+  return response;
 }
 
 /** Repeats a failed sign-in once without offline access, which some providers refuse. Returns whether it does. */
@@ -91,19 +91,19 @@ async function finish(query) {
   history.replaceState(history.state, "", location.pathname);
   if (!code || !state) {
     if (query.get("error") !== "access_denied" && tryFallback()) return "";
-    // Anybody can write such an address, so the page shows no free text from it.
+    // Anybody can write such an address, so the web app shows no free text from it.
     const error = query.get("error")?.match(/^[a-z_]{1,40}$/)?.[0];
     return error
       ? t("The provider did not confirm the sign-in ({error}). Try again, or tell your admin.", { error })
       : t("The provider did not confirm the sign-in (no code). Try again, or tell your admin.");
   }
-  const answer = await askOverHttp("POST", "/v1/sso/finish", { body: { code, state } }).catch(() => null);
-  if (answer?.body?.code === "provider_failed" && tryFallback()) return "";
-  if (answer?.status !== 200) return errorOf(answer);
+  const response = await askOverHttp("POST", "/v1/sso/finish", { body: { code, state } }).catch(() => null);
+  if (response?.body?.code === "provider_failed" && tryFallback()) return "";
+  if (response?.status !== 200) return errorOf(response);
   // The snapshot may be another user's.
   write(SNAPSHOT, undefined);
-  seal();
-  location.replace(wholeAddress(answer.body.next));
+  makeReadOnly();
+  location.replace(wholeAddress(response.body.next));
   return "";
 }
 

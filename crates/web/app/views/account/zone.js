@@ -1,7 +1,7 @@
 // The time zone of the user's profile, from which others see the local time.
 
 import { request } from "../../api/client.js";
-import { browserZone } from "../../lib/days.js";
+import { browserZone } from "../../lib/time.js";
 import { learnPerson } from "../../store/people.js";
 import { me } from "../../store/session.js";
 

@@ -21,8 +21,8 @@ import { resetStolen } from "./stolen.js";
 
 /** @param {FoundUser} user */
 export async function makeLink({ handle, has_password }, mail = false) {
-  const answer = await askAsAdmin("POST", `${userPath(handle)}/link`, mail ? { mail } : undefined).catch(() => null);
-  if (isDone(answer)) showLink(answer?.body, has_password);
+  const response = await askAsAdmin("POST", `${userPath(handle)}/link`, mail ? { mail } : undefined).catch(() => null);
+  if (isDone(response)) showLink(response?.body, has_password);
 }
 
 /** An earlier invitation may have gone to a mistyped address, so the admin names it again. @param {FoundUser} user */
@@ -33,10 +33,10 @@ async function mailLink(user) {
     (close) => {
       const send = async (/** @type {Record<string, string>} */ { email }) => {
         const body = { mail: true, email: email.trim() || undefined };
-        const answer = await askAsAdmin("POST", `${userPath(user.handle)}/link`, body);
-        if (answer.status !== 201) return answer;
+        const response = await askAsAdmin("POST", `${userPath(user.handle)}/link`, body);
+        if (response.status !== 201) return response;
         close();
-        showLink(answer.body);
+        showLink(response.body);
       };
       const hint = t("Leave it empty if an import or an operator has set it. Earlier links stop working.");
       const field = h(Field, { label: t("Email address"), name: "email", inputmode: "email", hint });
@@ -83,8 +83,8 @@ async function resetFactor({ handle }) {
       danger: true,
     })
   ) return;
-  const answer = await askAsAdmin("POST", `${userPath(handle)}/second-factor/reset`).catch(() => null);
-  if (isDone(answer)) toast(t("Two-factor authentication is now off for {name}.", { name: nameOf(handle) }));
+  const response = await askAsAdmin("POST", `${userPath(handle)}/second-factor/reset`).catch(() => null);
+  if (isDone(response)) toast(t("Two-factor authentication is now off for {name}.", { name: nameOf(handle) }));
 }
 
 /** @param {FoundUser} user */
@@ -94,9 +94,9 @@ async function resetPasskeys({ handle }) {
   const text = t("This also signs the person out, and removes their ring devices.");
   if (!await confirmed({ title, text, action: t("Remove"), danger: true })) return;
 
-  const answer = await askAsAdmin("POST", `${userPath(handle)}/passkeys/reset`).catch(() => null);
-  if (answer?.body.code === "passkey_not_found") toast(t("{name} had no passkey, and stays signed in.", { name }));
-  else if (isDone(answer)) toast(t("{name} has no passkey now.", { name }));
+  const response = await askAsAdmin("POST", `${userPath(handle)}/passkeys/reset`).catch(() => null);
+  if (response?.body.code === "passkey_not_found") toast(t("{name} had no passkey, and stays signed in.", { name }));
+  else if (isDone(response)) toast(t("{name} has no passkey now.", { name }));
 }
 
 /** @param {FoundUser} user */
@@ -115,8 +115,8 @@ async function signOut({ handle }) {
 
 /** @param {FoundUser} user */
 async function unblock({ handle }) {
-  const answer = await askAsAdmin("POST", `${userPath(handle)}/unblock`, {}).catch(() => null);
-  if (isDone(answer)) {
+  const response = await askAsAdmin("POST", `${userPath(handle)}/unblock`, {}).catch(() => null);
+  if (isDone(response)) {
     toast(t("The company’s directory decides again whether {name} has access.", { name: nameOf(handle) }));
   }
 }

@@ -70,20 +70,22 @@ const KINDS = [{
 
 /** @param {AppProps} props @param {object} change */
 async function save({ app, reload }, change) {
-  const answer = await askAsAdmin("PUT", appPath(app), { settings: { ...app.settings, ...change } }).catch(() => null);
-  if (answer?.status === 200) {
+  const response = await askAsAdmin("PUT", appPath(app), { settings: { ...app.settings, ...change } }).catch(() =>
+    null
+  );
+  if (response?.status === 200) {
     await reload();
-    toast([t("The app is saved."), ...answer.body.warnings].join(" "));
+    toast([t("The app is saved."), ...response.body.warnings].join(" "));
   }
-  return answer;
+  return response;
 }
 
 /** @param {AppProps} props @param {string} title @param {Child} fields @param {(fields: Fields) => object} read */
 const edit = (props, title, fields, read) =>
   openDialog({ title }, (close) => {
     const send = async (/** @type {Fields} */ typed) => {
-      const answer = await save(props, read(typed));
-      return answer?.status === 200 ? close() : answer;
+      const response = await save(props, read(typed));
+      return response?.status === 200 ? close() : response;
     };
     return h(Form, { testid: "app-settings", action: t("Save"), cancel: close, send }, fields);
   });

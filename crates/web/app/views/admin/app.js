@@ -48,13 +48,13 @@ export function appState({ active, settings, sockets, trouble }) {
 /** @param {string[]} warnings */
 const notes = (warnings = []) => warnings.map((text) => h("p", { class: "error-note admin-note" }, icon("info"), text));
 
-/** @param {Record<string, any>} answer */
-export function showCredentials(answer, title = t("Tokens and secret")) {
-  const secret = CREDENTIALS.map((name) => `SLACK_${name.toUpperCase()}=${answer[name]}`).join("\n");
+/** @param {Record<string, any>} response */
+export function showCredentials(response, title = t("Tokens and secret")) {
+  const secret = CREDENTIALS.map((name) => `SLACK_${name.toUpperCase()}=${response[name]}`).join("\n");
   const label = t("Start the app with these variables. You cannot see them again.");
   return openDialog(
     { title, testid: "new-secret", class: "admin-credentials" },
-    (close) => [h(Secret, { label, secret }), notes(answer.warnings), done(close)],
+    (close) => [h(Secret, { label, secret }), notes(response.warnings), done(close)],
   );
 }
 
@@ -62,11 +62,11 @@ export function showCredentials(answer, title = t("Tokens and secret")) {
 const replaceManifest = ({ app, reload }) =>
   openDialog({ title: t("Update from a manifest") }, (close) => {
     const send = async (/** @type {Record<string, string>} */ { manifest }) => {
-      const answer = await askAsAdmin("PUT", appPath(app), { manifest });
-      if (answer.status !== 200) return answer;
+      const response = await askAsAdmin("PUT", appPath(app), { manifest });
+      if (response.status !== 200) return response;
       close();
       reload();
-      const { warnings } = answer.body;
+      const { warnings } = response.body;
       if (warnings.length) openDialog({ title: t("The app is saved") }, (end) => [notes(warnings), done(end)]);
       else toast(t("The app is saved."));
     };
@@ -80,8 +80,8 @@ async function renew({ app }) {
   if (!await confirmed({ title: t("Replace the tokens and the secret?"), text, action: t("Replace"), danger: true })) {
     return;
   }
-  const answer = await askAsAdmin("POST", `${appPath(app)}/secrets`, {}).catch(() => null);
-  if (isDone(answer)) showCredentials(answer?.body);
+  const response = await askAsAdmin("POST", `${appPath(app)}/secrets`, {}).catch(() => null);
+  if (isDone(response)) showCredentials(response?.body);
 }
 
 /** @param {AppProps} props */
@@ -102,7 +102,7 @@ async function remove({ app, reload }) {
 }
 
 /** @param {AppProps} props */
-async function toggleReach({ app, reload }) {
+async function toggleScope({ app, reload }) {
   const reach = app.reach === "invited" ? "team" : "invited";
   if (isDone(await askAsAdmin("PUT", `${userPath(app.name)}/access`, { reach }).catch(() => null))) reload();
 }
@@ -147,7 +147,7 @@ export function AppDetails(props) {
         {
           label: isLimited ? t("Allow all public channels") : t("Limit to its channels"),
           icon: "hash",
-          run: () => toggleReach(props),
+          run: () => toggleScope(props),
         },
         {
           label: props.app.guests === false ? t("Let guests use the app") : t("Keep guests from the app"),

@@ -23,11 +23,11 @@ function NewApp({ close, onCreated }) {
   const [seesAll, setSeesAll] = useState(false);
   const send = async (/** @type {Record<string, string>} */ { name, title, manifest, reach }) => {
     const body = { name: name.trim() || undefined, reach, ...hasManifest ? { manifest } : { settings: { title } } };
-    const answer = await askAsAdmin("POST", "/v1/apps", body);
-    if (answer.status !== 201) return answer;
+    const response = await askAsAdmin("POST", "/v1/apps", body);
+    if (response.status !== 201) return response;
     onCreated();
-    go(`/admin/apps/${encodeURIComponent(answer.body.app.name)}`);
-    showCredentials(answer.body);
+    go(`/admin/apps/${encodeURIComponent(response.body.app.name)}`);
+    showCredentials(response.body);
   };
   const way = (/** @type {string} */ label, /** @type {boolean} */ is) =>
     h(Check, { type: "radio", name: "way", label, checked: hasManifest === is, onChange: () => setHasManifest(is) });

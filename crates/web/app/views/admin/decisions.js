@@ -32,9 +32,9 @@ async function decide(path, handles, more) {
   const decisions = [];
   for (let first = 0; first < handles.length; first += HANDLES_MAX) {
     const body = { handles: handles.slice(first, first + HANDLES_MAX), ...more };
-    const answer = await askAsAdmin("POST", path, body).catch(() => null);
-    if (!isDone(answer)) break;
-    decisions.push(...answer?.body.accounts);
+    const response = await askAsAdmin("POST", path, body).catch(() => null);
+    if (!isDone(response)) break;
+    decisions.push(...response?.body.accounts);
   }
 
   const shown = decisions.filter(({ link, error }) => link || error);

@@ -30,7 +30,7 @@ const line = ({ name, retrying, trouble }) =>
     retrying > 0 && ` ${t("Receivers that wait for a retry: {number}.", { number: retrying })}`,
   );
 
-export function DeliveryTroubles() {
+export function DeliveryErrors() {
   const [jobs, setJobs] = useState(/** @type {Job[]} */ ([]));
   useEffect(() => {
     const load = async () => setJobs((await getOrNull("/v1/jobs"))?.jobs ?? []);

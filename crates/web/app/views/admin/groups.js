@@ -74,8 +74,8 @@ function GroupForm({ group, members, close }) {
       add: without(people, members),
       remove: without(members, people),
     };
-    const answer = await (group ? askAsAdmin("PATCH", pathOf(group), body) : askAsAdmin("POST", "/v1/groups", body));
-    if (answer.status >= 300) return answer;
+    const response = await (group ? askAsAdmin("PATCH", pathOf(group), body) : askAsAdmin("POST", "/v1/groups", body));
+    if (response.status >= 300) return response;
     close();
     toast(t("The group is saved."));
   };

@@ -43,10 +43,10 @@ function NewGuest({ close }) {
   const send = async (/** @type {Record<string, string>} */ { email, handle, ends_at }) => {
     if (!channels.length) throw new Error(NO_CHANNEL);
     const who = { email: email?.trim(), handle: handle?.toLowerCase() };
-    const answer = await askAsAdmin("POST", "/v1/guests", { ...who, channels, ends_at: endOf(ends_at) });
-    if (answer.status !== 201) return answer;
+    const response = await askAsAdmin("POST", "/v1/guests", { ...who, channels, ends_at: endOf(ends_at) });
+    if (response.status !== 201) return response;
     close();
-    showLink(answer.body);
+    showLink(response.body);
   };
   const who = session.value?.mail
     ? { label: t("Email address"), name: "email", inputmode: "email" }
@@ -81,8 +81,8 @@ function Access({ user, secrets, close }) {
     if (!channels.length && !isGuest) throw new Error(NO_CHANNEL);
     // The end may have been set in another time zone.
     const end = ends_at === lastDay ? user.ends_at : endOf(ends_at);
-    const answer = await setAccess(user, { reach: "guest", channels, ends_at: end });
-    if (answer.status !== 200) return answer;
+    const response = await setAccess(user, { reach: "guest", channels, ends_at: end });
+    if (response.status !== 200) return response;
     close();
     toast(isGuest ? t("The access is saved.") : t("{name} is now a guest.", { name: nameOf(user.handle) }));
     await endSecrets(secrets.filter(({ id }) => ticked[id]));
@@ -136,8 +136,8 @@ export async function extendGuest(user) {
     { title: t("Extend the access of {name}", { name: nameOf(user.handle) }), class: "narrow" },
     (close) => {
       const send = async (/** @type {Record<string, string>} */ { ends_at }) => {
-        const answer = await setAccess(user, { reach: "guest", ends_at: endOf(ends_at) });
-        if (answer.status !== 200) return answer;
+        const response = await setAccess(user, { reach: "guest", ends_at: endOf(ends_at) });
+        if (response.status !== 200) return response;
         isSaved = true;
         close();
         toast(t("The access is saved."));

@@ -11,7 +11,7 @@ import { Apps } from "./apps.js";
 import { Audit } from "./audit.js";
 import { Channels } from "./channels.js";
 import { Data } from "./data.js";
-import { DeliveryTroubles } from "./delivery.js";
+import { DeliveryErrors } from "./delivery.js";
 import { Groups } from "./groups.js";
 import { People } from "./people.js";
 import { SignInRules } from "./sign-in.js";
@@ -111,7 +111,7 @@ export function Admin({ route: { screen: name, parts: [wanted] } }) {
     Screen,
     { name, title: t("Admin"), tabs: h(Tabs, { open: tab }), wide: true },
     h(Pages, { tab, open: page }),
-    h(DeliveryTroubles, null),
+    h(DeliveryErrors, null),
     h(page.View, null),
   );
 }

@@ -125,9 +125,9 @@ function Steps({ first, close }) {
     );
   }
   const send = async () => {
-    const answer = await askAsAdmin("POST", "/v1/invitations", { list });
-    if (answer.status === 200) setPeople(answer.body.people);
-    return answer;
+    const response = await askAsAdmin("POST", "/v1/invitations", { list });
+    if (response.status === 200) setPeople(response.body.people);
+    return response;
   };
   const count = people.filter(({ error }) => !error).length;
   const form = {

@@ -22,10 +22,10 @@ function NewMember({ close }) {
   const send = async (/** @type {Record<string, string>} */ { handle, email, admin }) => {
     // Usernames have no capitals, and the sign-in accepts them all the same.
     const body = { handle: handle.toLowerCase(), admin: admin === "on", email: email?.trim() || undefined };
-    const answer = await askAsAdmin("POST", "/v1/users", body);
-    if (answer.status !== 201) return answer;
+    const response = await askAsAdmin("POST", "/v1/users", body);
+    if (response.status !== 201) return response;
     close();
-    showLink(answer.body);
+    showLink(response.body);
   };
   // deno-lint-ignore texts/untranslated
   const handle = { name: "handle", placeholder: "maria", maxlength: 41, autocapitalize: "none", required: true };

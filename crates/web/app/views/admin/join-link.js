@@ -39,9 +39,9 @@ function describe(link) {
 const openCreate = (hasLink, onMade) =>
   openDialog({ title: t("New join link"), testid: "new-join-link", class: "narrow" }, (close) => {
     const send = async (/** @type {Record<string, string>} */ { days, max_uses }) => {
-      const answer = await askAsAdmin("POST", PATH, { days: Number(days), max_uses: Number(max_uses) });
-      if (answer.status !== 200) return answer;
-      onMade(answer.body.link);
+      const response = await askAsAdmin("POST", PATH, { days: Number(days), max_uses: Number(max_uses) });
+      if (response.status !== 200) return response;
+      onMade(response.body.link);
       close();
     };
     const number = { type: "number", min: 1, required: true };
@@ -61,7 +61,7 @@ const openCreate = (hasLink, onMade) =>
 
 export function JoinLink() {
   const [link, setLink] = useState(/** @type {Link | null} */ (null));
-  useEffect(() => void getOrNull(PATH).then((answer) => setLink(answer?.link ?? null)), []);
+  useEffect(() => void getOrNull(PATH).then((response) => setLink(response?.link ?? null)), []);
   if (rules().passwords !== "on") return null;
   const create = () => void openCreate(Boolean(link), setLink);
   const end = async () => {

@@ -53,9 +53,9 @@ export const secretsField = (secrets, name) =>
 async function endSecret({ kind, user, id }) {
   // This endpoint revokes any token of another account.
   if (kind !== "app") return await request("DELETE", withQuery(`/v1/webhooks/${id}`, { user }));
-  const answer = await askAsAdmin("POST", `/v1/apps/${encodeURIComponent(user)}/secrets`, {});
-  if (answer.status !== 200) throw new Error(errorOf(answer));
-  await showCredentials(answer.body, t("New secrets of {name}", { name: nameOf(user) })).closed;
+  const response = await askAsAdmin("POST", `/v1/apps/${encodeURIComponent(user)}/secrets`, {});
+  if (response.status !== 200) throw new Error(errorOf(response));
+  await showCredentials(response.body, t("New secrets of {name}", { name: nameOf(user) })).closed;
 }
 
 /** Apps come last, because their renewal ends their other tokens. A failure stops no other secret. @param {NamedSecret[]} secrets */

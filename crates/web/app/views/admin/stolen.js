@@ -69,13 +69,13 @@ export async function resetStolen({ handle, disabled }) {
   await openDialog({ title: t("Was the account of {name} stolen?", { name }), testid: "confirm" }, (close) => {
     const send = async (/** @type {Record<string, string>} */ fields) => {
       const since = new Date(`${fields.since}T00:00`).toISOString();
-      const answer = await askAsAdmin("POST", `${userPath(handle)}/stolen`, { since });
-      if (answer.status !== 201) return answer;
+      const response = await askAsAdmin("POST", `${userPath(handle)}/stolen`, { since });
+      if (response.status !== 201) return response;
       close();
 
       // This also runs if the dialog was closed meanwhile. The secrets come first, because the thief can still use them.
       await endSecrets(secrets.filter(({ id }) => fields[id]));
-      showResult(answer.body, disabled);
+      showResult(response.body, disabled);
     };
     return h(
       Form,

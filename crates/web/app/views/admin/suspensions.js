@@ -103,10 +103,10 @@ async function resumeAll(accounts) {
 
 /** @param {SuspendedToken} token */
 async function replaceWebhook({ id, user, channel = "" }) {
-  const answer = await askAsAdmin("POST", "/v1/webhooks", { channel: `#${channel}` });
-  if (!isDone(answer)) return;
+  const response = await askAsAdmin("POST", "/v1/webhooks", { channel: `#${channel}` });
+  if (!isDone(response)) return;
 
-  showSecret({ title: t("Webhook URL"), label: t("Enter this URL in the sender."), secret: answer.body.url });
+  showSecret({ title: t("Webhook URL"), label: t("Enter this URL in the sender."), secret: response.body.url });
   await request("DELETE", withQuery(`/v1/webhooks/${id}`, { user }));
 }
 

@@ -21,9 +21,9 @@ export function editSecret({ id, user, channel, has_secret }, onChange) {
   );
 
   openDialog({ title: t("New signing secret for {channel}", { channel: labelOf(channel) }) }, (close) => {
-    const finish = (/** @type {string} */ news) => {
+    const finish = (/** @type {string} */ message) => {
       close();
-      toast(news);
+      toast(message);
       onChange();
     };
     const send = async (/** @type {Record<string, string>} */ { secret }) => {

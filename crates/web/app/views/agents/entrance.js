@@ -1,4 +1,4 @@
-// Loads the views of streamed answers and of agents' statuses on demand.
+// Loads the views of streamed replies and of agents' statuses on demand.
 
 import { lazy } from "../../lib/lazy.js";
 

@@ -1,5 +1,5 @@
-// The lines that say what an agent is doing, the button that stops its answer, and its suggested prompts.
-// None is a live region, because a status may change many times a second. The announcer reads the finished answer.
+// The lines that say what an agent is doing, the button that stops its reply, and its suggested prompts.
+// None is a live region, because a status may change many times a second. The announcer reads the finished reply.
 
 import { request } from "../../api/client.js";
 import { h } from "../../lib/dom.js";

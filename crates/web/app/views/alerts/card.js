@@ -13,7 +13,7 @@ import { isGuest, me } from "../../store/session.js";
 import { firstName } from "../call/words.js";
 import { Avatar } from "../ui/avatar.js";
 import { act, ActButton, anchorsOf, b, MainButton, SnoozeButton, stateMark } from "./parts.js";
-import { ageOf, dotted, endWords, firedWords, newsWords, nextWords, ringingWords, silenceWords } from "./words.js";
+import { ageOf, dotted, endWords, firedWords, firingWords, nextWords, ringingWords, silenceWords } from "./words.js";
 /** @import { Alert } from "../../api/types.js" */
 
 /** The alerts that ring the user, and whose buttons are on the screen, by card. @type {Table<string>} */
@@ -32,12 +32,12 @@ function about(alert) {
   const { text, labels, links } = alert;
   const tags = labels.map(({ name, value }) => h("span", { class: "tag" }, name, " ", h("b", null, value)));
   const anchors = anchorsOf(links);
-  const news = newsWords(alert);
+  const firings = firingWords(alert);
   const hasMore = tags.length + anchors.length > 0;
-  return (text || news || hasMore) && h(
+  return (text || firings || hasMore) && h(
     "div",
     { class: "alert-about" },
-    news && h("p", { dir: "auto" }, b([news])),
+    firings && h("p", { dir: "auto" }, b([firings])),
     text && h("p", { dir: "auto" }, text),
     hasMore &&
       h("div", { class: "alert-labels" }, tags, anchors.length > 0 && h("span", { class: "alert-links" }, anchors)),

@@ -1,4 +1,4 @@
-// On-call in the frame of the page: the header of a team's channel, the user's own shift, and the number of alerts.
+// On-call in the frame of the web app: the header of a team's channel, the user's own shift, and the number of alerts.
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";

@@ -16,7 +16,7 @@ import { alertPath, inSight } from "./card.js";
 import { act, anchorsOf, b, RingButton, SnoozeButton } from "./parts.js";
 import { isSilent, shownRing, toggleSilence } from "./ringing.js";
 import { playRing, unlockSound } from "./sound.js";
-import { ageOf, escalateWords, factsOf, newsWords, turnWords } from "./words.js";
+import { ageOf, escalateWords, factsOf, firingWords, turnWords } from "./words.js";
 /** @import { Alert, AlertRing } from "../../api/types.js" */
 
 const REPEAT_MS = 3_000;
@@ -120,7 +120,7 @@ function wholeScreen() {
       // The focus is on no button, because the user may be typing.
       h("h2", { dir: "auto", tabindex: -1, autofocus: true }, titleOf(ring)),
       alert && [
-        newsWords(alert) && h("p", { dir: "auto" }, b([newsWords(alert)])),
+        firingWords(alert) && h("p", { dir: "auto" }, b([firingWords(alert)])),
         h("p", { dir: "auto" }, alert.text),
         h("p", { class: "meta" }, factsOf(alert)),
         h("span", { class: "alert-links" }, anchorsOf(alert.links)),

@@ -1,4 +1,4 @@
-// Decides which ring the page shows, and whether it sounds. Mute, pauses and quiet hours play no part.
+// Decides which ring the web app shows, and whether it sounds. Mute, pauses and quiet hours play no part.
 
 import { computed } from "../../lib/signal.js";
 import { ownRings } from "../../store/alerts.js";

@@ -18,15 +18,15 @@ import { dotted, severityName, someNames, wayName } from "./words.js";
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
 
-/** @typedef {[sign: IconName, words: Child, note?: string]} Told */
+/** @typedef {[sign: IconName, words: Child, note?: string]} Reported */
 
 const DOWNLOAD_MS = 60_000;
 
 /** Of the open thread. */
 export const details = signal(/** @type {AlertDetails | null} */ (null));
 
-/** @param {AlertMoment} moment @returns {Told} */
-function tellStep({ type, user, people, ways, target, step, round }) {
+/** @param {AlertMoment} moment @returns {Reported} */
+function describeStep({ type, user, people, ways, target, step, round }) {
   const names = someNames(people);
   const note = dotted([
     user && t("Escalated by {name}", { name: firstName(user) }),
@@ -60,16 +60,16 @@ const CAUSES = {
 /** @param {AlertMoment} moment */
 const membersOf = ({ members, count }) => listed(members ?? [], count ?? 0);
 
-/** @param {AlertMoment} moment @returns {Told} */
-function tellNews(moment) {
+/** @param {AlertMoment} moment @returns {Reported} */
+function describeFirings(moment) {
   const rise = moment.severity ? t("Severity rose to {severity}", { severity: severityName(moment) }) : "";
   if (!moment.count) return ["warning", b([rise])];
   const names = moment.members?.length ? membersOf(moment) : moment.count;
   return ["warning", b([t("New: {names}", { names })]), rise];
 }
 
-/** Null for a type of a later release. @param {AlertMoment} moment @param {string} origin @returns {Told | null} */
-function tell(moment, origin) {
+/** Null for a type of a later release. @param {AlertMoment} moment @param {string} origin @returns {Reported | null} */
+function describe(moment, origin) {
   const name = moment.user ? firstName(moment.user) : origin;
   const way = listed(moment.ways.filter((one) => one !== "page").map(wayName));
   const names = someNames(moment.people);
@@ -79,7 +79,7 @@ function tell(moment, origin) {
       return ["warning", rich("<b>Fired</b> by {name}", { b, name })];
     case "rang":
     case "skipped":
-      return tellStep(moment);
+      return describeStep(moment);
     case "repeated":
       return [
         "retry",
@@ -97,7 +97,7 @@ function tell(moment, origin) {
         way,
       ];
     case "news":
-      return tellNews(moment);
+      return describeFirings(moment);
     case "recovered":
       return ["ok", t("Recovered: {names}", { names: membersOf(moment) })];
     case "restarted":
@@ -126,10 +126,10 @@ function tell(moment, origin) {
 /** @param {{ moment: AlertMoment, id: string }} props */
 function Moment({ moment, id }) {
   const first = messageOf(id);
-  const told = first && tell(moment, first.alert?.source ?? firstName(first.user));
-  if (!told) return null;
+  const description = first && describe(moment, first.alert?.source ?? firstName(first.user));
+  if (!description) return null;
 
-  const [sign, words, note] = told;
+  const [sign, words, note] = description;
   return h(
     "div",
     { class: "alert-moment", "data-testid": "alert-moment", "data-type": moment.type },

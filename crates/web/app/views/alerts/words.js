@@ -58,7 +58,7 @@ export const silenceWords = ({ silence }) =>
   silence ? t("Rings again {when}", { when: showWhen(silence.until, true) }) : "";
 
 /** @param {Alert} alert */
-export function newsWords({ members }) {
+export function firingWords({ members }) {
   const names = (members ?? []).filter((member) => member.new).map(({ name }) => name);
   return names.length ? t("New: {names}", { names: names.join("; ") }) : "";
 }

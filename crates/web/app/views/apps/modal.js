@@ -14,18 +14,18 @@ import { DialogHead, mayDiscard } from "../ui/dialog.js";
 import { openLayer } from "../ui/layer.js";
 import { afterSubmission, withView } from "./stack.js";
 /** @import { Layer } from "../ui/layer.js" */
-/** @import { ViewNews } from "./stack.js" */
+/** @import { ViewUpdate } from "./stack.js" */
 
 // deno-lint-ignore texts/untranslated
 const FOCUSABLE = ":is(input, textarea, button)";
 
-const stack = signal(/** @type {ViewNews[]} */ ([]));
+const stack = signal(/** @type {ViewUpdate[]} */ ([]));
 /** By the id of the view. @type {Map<string, Surface>} */
 let surfaces = new Map();
 /** @type {Layer | null} */
 let layer = null;
 
-/** @param {ViewNews[]} next */
+/** @param {ViewUpdate[]} next */
 function show(next) {
   surfaces = new Map(next.map(({ seal, view }) => {
     const surface = surfaces.get(view.id) ?? new Surface();
@@ -42,7 +42,7 @@ function show(next) {
   own.closed.then(() => layer === own && leave(true));
 }
 
-/** @param {ViewNews} news */
+/** @param {ViewUpdate} news */
 export const hearView = (news) => show(withView(stack.peek(), news));
 
 /** @param {boolean} all */
@@ -85,10 +85,10 @@ async function submit(form, view, surface) {
   surface.errors.clear();
   let errors = ownErrors(form, surface);
   if (!errors.length) {
-    const answer = await surface.send("submit");
-    if (!answer) return;
-    if (!answer.errors) return show(afterSubmission(stack.peek(), view.id, answer));
-    errors = Object.entries(answer.errors);
+    const response = await surface.send("submit");
+    if (!response) return;
+    if (!response.errors) return show(afterSubmission(stack.peek(), view.id, response));
+    errors = Object.entries(response.errors);
   }
   for (const [id, text] of errors) surface.errors.set(id, plain(text));
   const inputs = listOf(view.blocks).filter(({ type }) => type === "input").map(({ block_id }) => block_id);
@@ -97,7 +97,7 @@ async function submit(form, view, surface) {
   focusIn(form, [".field:has(.error-note)"]);
 }
 
-/** @param {{ news: ViewNews, surface: Surface, isPushed: boolean }} props */
+/** @param {{ news: ViewUpdate, surface: Surface, isPushed: boolean }} props */
 function View({ news: { app, view }, surface, isPushed }) {
   const ref = useRef(/** @type {HTMLFormElement | null} */ (null));
   const [isBusy, setBusy] = useState(false);

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { afterSubmission, withView } from "./stack.js";
 
-const news = (action, id, version = 0) => ({ action, version, view: { id, root_view_id: "root" } });
-const [root, top] = [news("open", "root"), news("push", "top")];
+const update = (action, id, version = 0) => ({ action, version, view: { id, root_view_id: "root" } });
+const [root, top] = [update("open", "root"), update("push", "top")];
 
 test("a submission closes its view, or all views", () => {
   const stack = withView([root], top);
@@ -12,7 +12,7 @@ test("a submission closes its view, or all views", () => {
 });
 
 test("late news neither undoes an update, nor reopens a modal, nor closes the next one", () => {
-  const [loading, done, next] = [news("update", "root", 1), news("update", "root", 2), news("open", "next")];
+  const [loading, done, next] = [update("update", "root", 1), update("update", "root", 2), update("open", "next")];
   assert.deepEqual(afterSubmission(withView([root], done), "root", { view_action: "update", view: loading }), [done]);
   assert.deepEqual(afterSubmission([done], "root", {}), [done]);
   assert.deepEqual([top, done].reduce(withView, []), []);

@@ -16,7 +16,7 @@ import { CameraButton, MuteButton } from "./controls.js";
 import { DeviceList } from "./device-menu.js";
 import { Devices } from "./devices.js";
 import { joinCall } from "./entrance.js";
-import { adviceFor } from "./trouble.js";
+import { adviceFor } from "./problems.js";
 import { Mirror } from "./video.js";
 
 /** The devices close with the dialog, and when the tab is hidden. */

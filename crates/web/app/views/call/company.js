@@ -1,7 +1,7 @@
 // Tells by tones who comes and goes, and closes the devices when nobody else is there.
 //
 // A direct call ends with its unanswered ring. When the others leave it, the devices close at once.
-// The page leaves 30 s later, because the cause may be a reload. If one of them returns, so does the microphone.
+// The web app leaves 30 s later, because the cause may be a reload. If one of them returns, so does the microphone.
 // The camera returns only within 10 s, because a person soon stops expecting it. A screen needs a new click.
 // In any call, devices that have been open for 60 s without another person close until the next click.
 
@@ -23,12 +23,12 @@ const CAMERA_RETURN_MS = 10_000;
 /** Whether the call has rung, and nobody has come since. */
 export const hasRung = signal(false);
 /** With "paused", the microphone returns with the others. With "held", the camera returns. @typedef {"alone" | "paused" | "held"} Cause */
-/** Why the page has closed the devices. */
+/** Why the web app has closed the devices. */
 export const closure = signal(/** @type {Cause | null} */ (null));
 
 const isAlone = () => people.value.length > 0 && !others.value.length;
 export const hasPicture = () => callDevices.isOn("camera") || callDevices.isOn("screen");
-export const tellOfPictures = () => notify(t("Your camera and your screen stay off until you turn them on."));
+export const announcePictures = () => notify(t("Your camera and your screen stay off until you turn them on."));
 
 /** For `during`. @param {number} ms @param {() => void} work */
 const after = (ms, work) => () => {
@@ -64,7 +64,7 @@ function pause(departed) {
     if (hadMicrophone) callDevices.turnOn("microphone");
     if (cause === "held") callDevices.turnOn("camera");
     if (cause === "held" && hadScreen) notify(t("Your screen is not shared"));
-    if (cause === "paused" && hadPicture) tellOfPictures();
+    if (cause === "paused" && hadPicture) announcePictures();
   };
 }
 

@@ -1,4 +1,4 @@
-// One WebRTC connection to a call's server. It is never negotiated again: after any trouble, the page makes a new one.
+// One WebRTC connection to a call's server. It is never negotiated again: after any failure, the web app makes a new one.
 
 import { signal } from "../../lib/signal.js";
 /** @import { CallAnswer } from "../../api/types.js" */
@@ -150,7 +150,7 @@ export class Connection {
   /** @param {Record<Source, MediaStreamTrack | null>} tracks @param {string} view */
   update(tracks, view) {
     if (this.#isClosed || this.#channel.readyState !== "open") return;
-    this.#tell({ microphone: !!tracks.microphone, camera: !!tracks.camera, screen: !!tracks.screen, view });
+    this.#send({ microphone: !!tracks.microphone, camera: !!tracks.camera, screen: !!tracks.screen, view });
     for (const source of /** @type {Source[]} */ (Object.keys(tracks))) {
       const sender = this.senders[source];
       const isNewCamera = source === "camera" && tracks.camera && sender.track !== tracks.camera;
@@ -161,12 +161,12 @@ export class Connection {
   }
 
   /** @param {Partial<Signalling>} signalling */
-  #tell(signalling) {
+  #send(signalling) {
     if (!this.#isClosed && this.#channel.readyState === "open") this.#channel.send(JSON.stringify(signalling));
   }
 
   hangUp() {
-    this.#tell({ hang_up: true });
+    this.#send({ hang_up: true });
     this.close(HANG_UP_MS);
   }
 

@@ -10,7 +10,7 @@ const SOURCES = ["microphone", "camera"];
 /** Devices as in Chromium, which obeys only an exact id. Returns the requested ids. @param {string[]} ids @param {string} [refusal] */
 function plugIn(ids, refusal) {
   const requests = [];
-  const answer = (id) => {
+  const response = (id) => {
     if (refusal) throw new DOMException("", refusal);
     if (!ids.length) throw new DOMException("", "NotFoundError");
     if (!ids.includes(id)) throw new DOMException("", "OverconstrainedError");
@@ -19,7 +19,7 @@ function plugIn(ids, refusal) {
   const getUserMedia = ({ audio, video }) => {
     const id = (audio ?? video).deviceId?.exact ?? "default";
     requests.push(id);
-    return Promise.resolve(id).then(answer);
+    return Promise.resolve(id).then(response);
   };
 
   callDevices.closeAll();

@@ -41,7 +41,7 @@ function feed(video) {
 }
 
 /** Each browser knows only some parts of the media session, and throws for the others. @param {(session: any) => unknown} work */
-async function tellBrowser(work) {
+async function updateBrowser(work) {
   try {
     await work(navigator.mediaSession);
   } catch {
@@ -56,15 +56,15 @@ function offerButtons(leave) {
     togglecamera: () => callDevices.toggle("camera"),
     hangup: leave,
   });
-  for (const [name, run] of actions) tellBrowser((session) => session.setActionHandler(name, run));
+  for (const [name, run] of actions) updateBrowser((session) => session.setActionHandler(name, run));
   const stop = effect(() => {
-    tellBrowser((session) => session.setMicrophoneActive(callDevices.isOn("microphone")));
-    tellBrowser((session) => session.setCameraActive(callDevices.isOn("camera")));
+    updateBrowser((session) => session.setMicrophoneActive(callDevices.isOn("microphone")));
+    updateBrowser((session) => session.setCameraActive(callDevices.isOn("camera")));
   });
 
   return () => {
     stop();
-    for (const [name] of actions) tellBrowser((session) => session.setActionHandler(name, null));
+    for (const [name] of actions) updateBrowser((session) => session.setActionHandler(name, null));
   };
 }
 

@@ -1,4 +1,4 @@
-// Sends an offer to a gateway that works. A call cannot wait until the page's socket has found another machine.
+// Sends an offer to a gateway that works. A call cannot wait until the web app's socket has found another machine.
 
 import { ApiError, bodyOf, channelApi, machine, userHeaders } from "../../api/client.js";
 import { sleep } from "../../lib/time.js";
@@ -8,7 +8,7 @@ import { read } from "../../store/keep.js";
 const HEAD_START_MS = 150;
 const PROBE_MS = 1_500;
 /** Long enough for a failover of the primary. */
-const ANSWER_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 
 /** @param {string} origin @param {number} afterMs */
 async function probe(origin, afterMs) {
@@ -25,21 +25,21 @@ function findGateway() {
 }
 
 /**
- * It throws an `ApiError`, with the status 0 if no gateway answers.
+ * It throws an `ApiError`, with the status 0 if no gateway responds.
  * @param {string} key
  * @param {{ offer: string, call?: string, client: string, resumes: boolean, unreachable?: number }} fields
  * @returns {Promise<CallAnswer>}
  */
 export async function sendOffer(key, fields) {
   const ask = async () => {
-    const answer = await fetch(`${fields.resumes ? await findGateway() : machine.peek()}${channelApi(key)}/call`, {
+    const response = await fetch(`${fields.resumes ? await findGateway() : machine.peek()}${channelApi(key)}/call`, {
       method: "POST",
       credentials: "include",
       headers: { ...userHeaders(), "Content-Type": "application/json" },
       body: JSON.stringify(fields),
-      signal: AbortSignal.timeout(ANSWER_MS),
+      signal: AbortSignal.timeout(TIMEOUT_MS),
     });
-    return { status: answer.status, body: bodyOf(answer.status, await answer.text()) };
+    return { status: response.status, body: bodyOf(response.status, await response.text()) };
   };
   const { status, body } = await ask().catch(() => ({ status: 0, body: {} }));
   if (status !== 200) throw new ApiError({ status, body });

@@ -10,12 +10,14 @@ import { t } from "../../lib/language.js";
 
 const WAIT_S = 5;
 
-/** The answer without the candidates of other ways. A relay calls the UDP port. @param {string} answer @param {Way} way */
-function narrowed(answer, way) {
+/** The answer without the candidates of other ways. A relay calls the UDP port. @param {string} response @param {Way} way */
+function narrowed(response, way) {
   const wanted = way === "turn" ? "udp" : way;
   const wayOf = (/** @type {string} */ line) =>
     line.startsWith("a=candidate:web") ? "web" : line.split(" ")[2].toLowerCase();
-  return answer.split("\r\n").filter((line) => !line.startsWith("a=candidate:") || wayOf(line) === wanted).join("\r\n");
+  return response.split("\r\n").filter((line) => !line.startsWith("a=candidate:") || wayOf(line) === wanted).join(
+    "\r\n",
+  );
 }
 
 /** @param {string} server @param {Way} way @returns {Promise<Probe>} */

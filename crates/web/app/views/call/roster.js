@@ -1,6 +1,6 @@
 // The people and the pictures of the call, as the playing connection tells them.
 //
-// People keep the order in which the page first saw them. After a move or a fault, each returns at their own pace.
+// People keep the order in which the web app first saw them. After a move or a fault, each returns at their own pace.
 // So a missing person stays for 10 s after a new connection, marked as weak, and so does their screen.
 // The same holds for a person who vanishes with a weak connection.
 

@@ -1,4 +1,8 @@
 // Enters and leaves a call: starts all that belongs to a stay, and tells why it has ended.
+//
+// At `pagehide`, the web app saves its seat in session storage and does not hang up. It rejoins only after a reload by
+// the same user within 30 s, and sends the stored `client`, because the server would otherwise take it for another
+// device.
 
 import { during } from "../../lib/during.js";
 import { t } from "../../lib/language.js";
@@ -12,7 +16,7 @@ import { me } from "../../store/session.js";
 import { CLIENT } from "../../store/signals.js";
 import { holdAudio } from "./audio.js";
 import { holdScreen } from "./awake.js";
-import { hasPicture, tellOfPictures, watchCompany } from "./company.js";
+import { announcePictures, hasPicture, watchCompany } from "./company.js";
 import { callDevices } from "./devices.js";
 import { isFloating, offerFloating } from "./floating.js";
 import { followRoster, people, sharing, stay } from "./roster.js";
@@ -39,14 +43,14 @@ const ENDINGS = {
 
 /** The size of the cameras on the stage. Without a stage, it is that of the dock. */
 export const stageView = signal("small");
-/** The call that the page has given up. */
+/** The call that the web app has given up. */
 export const dropped = signal(/** @type {Stay | null} */ (null));
 const isHidden = signal(document.hidden);
 
 /** They end the parts of the stay. @type {(() => void)[]} */
 const stops = [];
 
-/** The server sends only the videos that the page shows. */
+/** The server sends only the videos that the web app shows. */
 function view() {
   const inPage = isHidden.value ? "none" : stageView.value;
   return isFloating.value && inPage !== "large" ? "medium" : inPage;
@@ -75,11 +79,11 @@ function begin(own, { microphone, camera, hadPicture }) {
   const talking = calls.peek(own.key)?.call.people.filter((user) => user !== me()) ?? [];
   if (microphone ?? talking.length < TALKING_MIN) callDevices.turnOn("microphone");
   if (camera) callDevices.turnOn("camera");
-  if (hadPicture) tellOfPictures();
+  if (hadPicture) announcePictures();
 }
 
 /**
- * Resolves when the page has left the call. It throws if the server refuses.
+ * Resolves when the web app has left the call. It throws if the server refuses.
  * @param {string} key @param {string} [id] @param {Entry} [entry]
  */
 export async function enter(key, id, entry = {}) {
@@ -111,7 +115,7 @@ export function leave() {
   dropped.value = null;
 }
 
-/** The page cannot know whether a reload follows. So it keeps its seat, and does not hang up. */
+/** The web app cannot know whether a reload follows. So it keeps its seat, and does not hang up. */
 export function leaveForNow() {
   const own = stay.peek();
   if (own?.id) {

@@ -1,4 +1,4 @@
-// The tones of a call, and the loudness of a microphone. The page needs no sound file.
+// The tones of a call, and the loudness of a microphone. The web app needs no sound file.
 
 import { sleep } from "../../lib/time.js";
 import { holdAudio, wakeAudio } from "./audio.js";
@@ -19,7 +19,7 @@ const TONE_MS = 1_500;
 /** A context that takes longer is blocked. Its tone is dropped, because it would mislead at a later click. */
 const WAKE_MS = 500;
 const REPEAT_MS = 2_500;
-/** The server ends a ring after 45 s. A page that has lost its connection would not learn it. */
+/** The server ends a ring after 45 s. A tab that has lost its connection would not learn it. */
 const RING_MS = 45_000;
 const LEVEL_MS = 100;
 
@@ -47,7 +47,7 @@ async function playOnSpeaker(tone, context) {
   const player = document.createElement("audio");
   player.srcObject = output.stream;
   setSpeaker(player);
-  player.play().catch(() => {}); // The page also shows all that a tone says.
+  player.play().catch(() => {}); // The web app also shows all that a tone says.
   await playNotes(tone, output);
   player.srcObject = null;
 }

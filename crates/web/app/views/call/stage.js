@@ -84,7 +84,7 @@ function Screen({ user }) {
   );
 }
 
-function Trouble() {
+function Problem() {
   const [title, text] = phase.value === "reconnecting"
     ? [t("Reconnecting…"), t("Nobody hears you now.")]
     : slots.value.paused
@@ -202,7 +202,7 @@ export function CallStage({ channel: key }) {
         },
         all.map((person) => h(Tile, { key: person.user, person })),
       ),
-      h(Trouble),
+      h(Problem),
     ),
     h(
       "div",

@@ -27,7 +27,7 @@ const FINAL = ["removed", "elsewhere", "call_elsewhere", "call_ended"];
 let lastOffer = Promise.resolve();
 
 /** Whether a later attempt may succeed. @param {ApiError} error */
-const isPassing = ({ status, code }) =>
+const isTransient = ({ status, code }) =>
   !status || status >= 500 || status === 429 || ["calls_unavailable", "changed_meanwhile"].includes(code ?? "");
 
 /** Resolves when the condition on signals holds, or with the first of `limits`. @param {() => unknown} condition @param {Promise<unknown>[]} limits */
@@ -53,7 +53,7 @@ export class Stay {
   #links = new Set();
   /** It is open, and waits for the switch. @type {Connection | null} */
   #next = null;
-  /** The call's number in the last answer. */
+  /** The call's number in the last response. */
   #number = 0;
   /** @type {number | undefined} */
   #unreachable;
@@ -92,7 +92,7 @@ export class Stay {
     this.#resolve(reason);
   }
 
-  /** Ends without a word to the server, so that the call waits for the page. */
+  /** Ends without a word to the server, so that the call waits for the web app. */
   part() {
     for (const link of this.#links) link.close();
     this.end();
@@ -123,7 +123,7 @@ export class Stay {
       link.close();
       if (!(error instanceof ApiError)) throw error;
       if (error.code && FINAL.includes(error.code)) this.end(error.code);
-      else if (!isPassing(error) || (!this.#resumes && failures >= FIRST_RETRIES_MAX)) throw error;
+      else if (!isTransient(error) || (!this.#resumes && failures >= FIRST_RETRIES_MAX)) throw error;
     }
     return null;
   }
@@ -136,13 +136,13 @@ export class Stay {
     const fields = { call: this.id, client: this.client, resumes: this.#resumes, unreachable: this.#unreachable };
     const sent = sendOffer(this.key, { ...fields, offer });
     lastOffer = sent.catch(() => {});
-    const answer = await sent;
-    this.id = answer.id;
-    this.#number = answer.number;
+    const response = await sent;
+    this.id = response.id;
+    this.#number = response.number;
     this.#resumes = true;
 
-    const isOpen = this.#hasTime() && await link.accept(answer, waitMs);
-    this.#unreachable = isOpen ? undefined : answer.number;
+    const isOpen = this.#hasTime() && await link.accept(response, waitMs);
+    this.#unreachable = isOpen ? undefined : response.number;
     return isOpen;
   }
 

@@ -10,7 +10,7 @@ import { CallDock } from "./dock.js";
 import { Rings } from "./ring.js";
 import { enter } from "./session.js";
 import { CallStage } from "./stage.js";
-import { Announcements, Troubles } from "./trouble.js";
+import { Announcements, CallProblems } from "./problems.js";
 /** @import { Entry } from "./session.js" */
 
 export const Card = CallCard;
@@ -21,7 +21,7 @@ export const Notices = () =>
     "aside",
     { class: "call-notices", "aria-label": t("Calls") },
     h(Rings),
-    h(Troubles),
+    h(CallProblems),
     h(Announcements),
   );
 

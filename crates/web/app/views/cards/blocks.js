@@ -1,6 +1,6 @@
 // Draws the blocks of Block Kit. Each block is a component, so one that fails leaves the others.
 //
-// The page loads nothing from other hosts, so an image is a link. Without an app behind the message, only buttons with
+// The web app loads nothing from other hosts, so an image is a link. Without an app behind the message, only buttons with
 // an address work.
 
 import { emojiOf } from "../../emoji/emoji.js";

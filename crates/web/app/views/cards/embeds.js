@@ -131,7 +131,7 @@ function readable(id) {
 /** @param {{ id: string }} props */
 function Quote({ id }) {
   const found = readable(id);
-  // The page hears of edits and deletions only in the user's conversations, and in those that it names.
+  // The web app hears of edits and deletions only in the user's conversations, and in those that it names.
   const isUnheard = found && !isJoined(found.channel);
   useEffect(() => {
     if (!isUnheard) return;

@@ -5,12 +5,12 @@
 
 /** Slack's limit for attachments, and more than its limit for any other list. */
 const LIST_MAX = 100;
-/** More values would take the page over 50 ms to draw. The stored text is folded, and drawn in portions. */
+/** More values would take the web app over 50 ms to draw. The stored text is folded, and drawn in portions. */
 const VALUES_MAX = 1_000;
 /** The server writes these words when it makes a text of blocks. */
 // deno-lint-ignore texts/untranslated
 const MARKUP = "amp lt gt subteam";
-/** The server keeps these blocks for programs, and the page does not draw them. */
+/** The server keeps these blocks for programs, and the web app does not draw them. */
 const UNDRAWN = ["alert", "call", "carousel", "container", "data_table", "plan", "task_card"];
 
 /** @param {unknown} value @returns {any[]} */

@@ -86,7 +86,7 @@ function openForm(key, old) {
 /** @param {string} key */
 export const addBookmark = (key) => openForm(key);
 
-/** A conversation opens in this page, and all else in a new tab. @param {Bookmark} bookmark */
+/** A conversation opens in this tab, and all else in a new tab. @param {Bookmark} bookmark */
 function link({ id, title, url }) {
   const path = url.startsWith(`${location.origin}/`) ? url.slice(location.origin.length) : "";
   const isFile = path.startsWith("/v1/files/");

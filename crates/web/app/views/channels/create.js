@@ -18,20 +18,20 @@ import { channelName, nameAndTitle } from "./names.js";
  * @param {string} name @param {string} title or "" @param {string} purpose
  */
 async function createPublic(name, title, purpose) {
-  const answer = await ask("PUT", channelApi(name)).catch(() => null);
-  if (!answer || answer.status >= 300) {
-    throw Object.assign(new Error(errorOf(answer)), { code: answer?.status === 400 && "name" });
+  const response = await ask("PUT", channelApi(name)).catch(() => null);
+  if (!response || response.status >= 300) {
+    throw Object.assign(new Error(errorOf(response)), { code: response?.status === 400 && "name" });
   }
-  const key = answer.body.channel.name;
-  if (answer.status === 201) {
+  const key = response.body.channel.name;
+  if (response.status === 201) {
     await Promise.all([attempt(join(key)), describe(key, { title }), describe(key, { purpose })]);
   }
   await reloadChannel(key);
   // Different titles can give one name, and the user did not ask for the other channel.
-  if (answer.status !== 201 && title && titleOf(key) !== title) {
+  if (response.status !== 201 && title && titleOf(key) !== title) {
     throw Object.assign(new Error(t("Another channel has or had this name. Choose another one.")), { code: "name" });
   }
-  if (answer.status !== 201) toast(t("{channel} exists already.", { channel: labelOf(key) }));
+  if (response.status !== 201) toast(t("{channel} exists already.", { channel: labelOf(key) }));
   return key;
 }
 

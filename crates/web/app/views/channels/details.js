@@ -18,7 +18,7 @@ export const openAddPeople = members.openAddPeople;
 /** @param {{ name: string, first: Tab, close: () => void }} props */
 function Details({ name: key, first, close }) {
   const id = useId();
-  // An open cluster has no members, and nothing of a direct conversation can change.
+  // A cluster without accounts has no members, and nothing of a direct conversation can change.
   const hasTabs = isShared() && !isDirect(key);
   const [tab, setTab] = useState(hasTabs ? first : isDirect(key) ? "members" : "about");
   const isShutOut = isPrivate(key) && !isJoined(key);

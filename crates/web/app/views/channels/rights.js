@@ -1,4 +1,4 @@
-// The actions on a channel that the page offers to the user. The server has the last word.
+// The actions on a channel that the web app offers to the user. The server has the last word.
 
 import { t } from "../../lib/language.js";
 import { channel, isDirect, isPrivate, partnersOf } from "../../store/channels.js";

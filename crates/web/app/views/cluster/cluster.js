@@ -67,7 +67,7 @@ function Figures({ cluster, changes, writes }) {
   );
 }
 
-/** Shows the way of a write: to the primary, to the replicas and back, and then the answer. @param {Element | null} markers @param {Cluster | null} cluster */
+/** Shows the way of a write: to the primary, to the replicas and back, and then the response. @param {Element | null} markers @param {Cluster | null} cluster */
 async function showWrite(markers, cluster) {
   if (!cluster?.nodes.some(({ state }) => state === "primary")) return;
   const scene = liveScene(cluster);

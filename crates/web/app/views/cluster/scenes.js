@@ -48,7 +48,7 @@ export function liveScene(cluster) {
     const hooks = { "data-testid": "witness", "data-name": name, "data-state": witness ?? "none" };
     return { voter: name, title: name, state, note, hooks };
   });
-  // A node has no id here if neither it nor any member answers.
+  // A node has no id here if neither it nor any member responds.
   const known = cluster.nodes.toSorted((a, b) => (a.id ?? 0) - (b.id ?? 0));
   const nodes = known.map(({ id, address, state, lag }) => {
     const percent = sync && sync.node === id ? sync.percent : null;

@@ -11,9 +11,9 @@ const POLL_MS = 500;
 const CHANGES = 100;
 
 export class Watch {
-  /** The last answer. */
+  /** The last response. */
   cluster = signal(/** @type {Cluster | null} */ (null));
-  /** Why the last answer is outdated, or an empty text. */
+  /** Why the last response is outdated, or an empty text. */
   error = signal("");
   /** The newest first. */
   changes = signal(/** @type {ViewChange[]} */ ([]));
@@ -29,15 +29,15 @@ export class Watch {
   async run(signal) {
     for (; !signal.aborted; await sleep(POLL_MS)) {
       if (document.visibilityState !== "visible") continue;
-      const answer = await askOverHttp("GET", "/v1/cluster", { signal }).catch(() => null);
+      const response = await askOverHttp("GET", "/v1/cluster", { signal }).catch(() => null);
       if (signal.aborted) return;
-      const reason = answer && explain(answer.body);
+      const reason = response && explain(response.body);
       const refusal = reason ? t("This gateway refuses: {reason}", { reason }) : t("This gateway is not responding.");
-      this.error.value = answer?.status === 200 ? "" : refusal;
-      if (answer?.status !== 200) continue;
-      this.cluster.value = answer.body;
-      hearCluster(answer.body);
-      await this.#loadChanges(answer.body.view?.number ?? 0, signal);
+      this.error.value = response?.status === 200 ? "" : refusal;
+      if (response?.status !== 200) continue;
+      this.cluster.value = response.body;
+      hearCluster(response.body);
+      await this.#loadChanges(response.body.view?.number ?? 0, signal);
     }
   }
 
@@ -45,9 +45,9 @@ export class Watch {
   async #loadChanges(view, signal) {
     const [known] = this.changes.peek();
     if (known?.view === view && known.phases) return;
-    const answer = await askOverHttp("GET", `/v1/cluster/changes?limit=${CHANGES}`, { signal }).catch(() => null);
-    if (answer?.status !== 200) return;
-    const [newest] = this.changes.value = answer.body.changes;
+    const response = await askOverHttp("GET", `/v1/cluster/changes?limit=${CHANGES}`, { signal }).catch(() => null);
+    if (response?.status !== 200) return;
+    const [newest] = this.changes.value = response.body.changes;
     if (known && newest?.view > known.view) this.play(newest.view);
   }
 }

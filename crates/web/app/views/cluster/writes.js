@@ -57,11 +57,13 @@ export class TestWrites {
     const body = { text: t("Test write at {time}", { time: new Date().toISOString() }) };
     this.all.value = [...this.all.peek(), { ms: 0, isDone: false }];
     const post = async (/** @type {string} */ key) => {
-      const answer = signal.aborted ? null : await ask("POST", `${CHANNEL}/messages`, { key, body }).catch(() => null);
+      const response = signal.aborted
+        ? null
+        : await ask("POST", `${CHANNEL}/messages`, { key, body }).catch(() => null);
       if (signal.aborted) return null;
-      const isDone = answer !== null && answer.status < 300;
-      this.all.value = this.all.peek().with(index, { ms: performance.now() - begun, copies: answer?.copies, isDone });
-      return answer;
+      const isDone = response !== null && response.status < 300;
+      this.all.value = this.all.peek().with(index, { ms: performance.now() - begun, copies: response?.copies, isDone });
+      return response;
     };
     // A short, fixed delay keeps the back-off out of the measured duration.
     /** @type {Parameters<typeof sendWithRetries>[1]} */
@@ -71,15 +73,15 @@ export class TestWrites {
       wait: () => sleep(RETRY_MS),
     };
 
-    let answer = await sendWithRetries(post, retries);
-    if (answer?.body.code === "channel_not_found") {
+    let response = await sendWithRetries(post, retries);
+    if (response?.body.code === "channel_not_found") {
       await ask("PUT", CHANNEL, { key: newKey() }).catch(() => null);
       await sleep(RETRY_MS);
-      answer = await sendWithRetries(post, retries);
+      response = await sendWithRetries(post, retries);
     }
-    if (!answer || answer.status < 300) return;
+    if (!response || response.status < 300) return;
 
-    this.refusal.value = new ApiError(answer).message;
+    this.refusal.value = new ApiError(response).message;
     this.close();
   }
 }

@@ -1,4 +1,4 @@
-// The actions of the page. Ctrl+K, the keys, the list of keys and the composer's commands all read this one list.
+// The actions of the web app. Ctrl+K, the keys, the list of keys and the composer's commands all read this one list.
 // An action's code loads when it runs. The shell adds the actions that need a higher layer.
 
 import { h } from "../../lib/dom.js";

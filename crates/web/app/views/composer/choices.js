@@ -51,7 +51,7 @@ async function askForPeople(typed, channel, signal) {
   learn(await searchPeople({ names: unknown.map(({ name }) => name).join(","), channel }, signal));
 }
 
-/** The answer reaches the list through the store. Returns the function that cancels. @param {Token} token @param {string} channel */
+/** The response reaches the list through the store. Returns the function that cancels. @param {Token} token @param {string} channel */
 export function askServer({ sign, typed }, channel) {
   if (sign === ":") return void [loadEmoji(), loadCustom()];
   if (sign === "/") return void (typed && apps.peek() || loadApps());
@@ -60,7 +60,7 @@ export function askServer({ sign, typed }, channel) {
     sign === "@"
       ? askForPeople(typed, channel, request.signal)
       : searchChannels({ q: typed, limit: ASKED_MAX }, request.signal);
-  // Without an answer, the list has what the store knows.
+  // Without a response, the list has what the store knows.
   const timer = setTimeout(() => ask().catch(() => {}), ASK_AFTER_MS);
   return () => {
     clearTimeout(timer);

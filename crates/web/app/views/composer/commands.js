@@ -1,4 +1,4 @@
-// Slash commands in the composer. A command stays in the field until its app has answered, and never enters the outbox.
+// Slash commands in the composer. A command stays in the field until its app has responded, and never enters the outbox.
 
 import { ApiError, reasonOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
@@ -32,7 +32,7 @@ const OF_TEXT = [
   { command: "/shrug", description: t("Add {shrug}", { shrug: "¯\\_(ツ)_/¯" }) },
 ].map((one) => ({ ...one, usage_hint: t("[text]"), app: PAGE }));
 
-/** An app's command replaces the page's own of that name, so that the app keeps working. @param {Place} place @returns {Command[]} */
+/** An app's command replaces the web app's own of that name, so that the app keeps working. @param {Place} place @returns {Command[]} */
 function offered(place) {
   const own = actionsIn(place).flatMap((action) => {
     const { command, usage, label } = action;

@@ -14,7 +14,7 @@ import { kept } from "../../store/keep.js";
 import { later, scheduledIn } from "../../store/later.js";
 import { send } from "../../store/outbox.js";
 import { isGuest } from "../../store/session.js";
-import { tellTyping } from "../../store/signals.js";
+import { sendTyping } from "../../store/signals.js";
 import { namesOf, needsUpload } from "../../store/unsent-file.js";
 import { escape } from "../../text/escape.js";
 import { agentViews } from "../agents/entrance.js";
@@ -180,7 +180,7 @@ function useSending(place, field, { onSent, onDone }) {
   const { broadcast, setBroadcast } = useBroadcast(place);
   /** The cluster is asked to schedule the draft. */
   const isBusy = useRef(false);
-  const tellBusy = () => toast(t("This message is being scheduled. Wait for the answer."));
+  const showBusy = () => toast(t("This message is being scheduled. Wait for the answer."));
   const end = () => {
     setBroadcast(false);
     field.current?.focus({ preventScroll: true });
@@ -193,7 +193,7 @@ function useSending(place, field, { onSent, onDone }) {
     onSent?.();
   };
   const submit = async () => {
-    if (isBusy.current) return tellBusy();
+    if (isBusy.current) return showBusy();
     const { text } = draft(place);
     const outcome = isCommand(text) ? await runCommand(place) : "message";
     if (outcome === "message") return attempt(post());
@@ -202,7 +202,7 @@ function useSending(place, field, { onSent, onDone }) {
     onSent?.();
   };
   const sendLater = async (/** @type {Element} */ anchor) => {
-    if (isBusy.current) return tellBusy();
+    if (isBusy.current) return showBusy();
     isBusy.current = true;
     await attempt(scheduleDraft(anchor, place, broadcast).then((isScheduled) => isScheduled && end()));
     isBusy.current = false;
@@ -284,7 +284,7 @@ function Box(props) {
     onText: (next) => {
       setDraft(place, { text: next });
       forgetFailure(place);
-      if (next.length > text.length && !next.startsWith("/")) tellTyping(place);
+      if (next.length > text.length && !next.startsWith("/")) sendTyping(place);
     },
     onSubmit: submit,
     onKey: (event) => field.current && leave(event, field.current, isClosed ? undefined : onUp),

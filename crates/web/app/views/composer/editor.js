@@ -10,8 +10,8 @@ import { labelOf } from "../../store/channels.js";
 import { keepEdit, unsavedEdit } from "../../store/edits.js";
 import { peekMessage, reread } from "../../store/messages.js";
 import { notify } from "../../store/notice.js";
-import { resolveNamesNow, tellOfUnknown } from "../../store/typed-names.js";
-import { tellOfUnreached } from "../../store/unreached.js";
+import { resolveNamesNow, warnOfUnknown } from "../../store/typed-names.js";
+import { warnOfUnnotified } from "../../store/unreached.js";
 import { editable, escape } from "../../text/escape.js";
 import { ownText } from "../cards/content.js";
 import { toast } from "../ui/toast.js";
@@ -67,8 +67,8 @@ function useEdit({ message, onClose, onResume }) {
     try {
       const { text, unknown } = await resolveNamesNow(escape(edit.text));
       await editMessage(message, { text, extras, edited_at: edit.known });
-      tellOfUnknown(unknown.filter((word) => !first.includes(`@${word}`)));
-      tellOfUnreached(message.channel, text, { before: message.text });
+      warnOfUnknown(unknown.filter((word) => !first.includes(`@${word}`)));
+      warnOfUnnotified(message.channel, text, { before: message.text });
       end();
     } catch (failure) {
       const isOvertaken = failure instanceof ApiError && failure.code === "edited_meanwhile";

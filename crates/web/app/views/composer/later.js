@@ -6,8 +6,8 @@ import { language, locale, plural, t } from "../../lib/language.js";
 import { daysAgo, showClock } from "../../lib/time.js";
 import { draft, dropText, setDraft } from "../../store/drafts.js";
 import { schedule } from "../../store/later.js";
-import { resolveNamesNow, tellOfUnknown } from "../../store/typed-names.js";
-import { tellOfUnreached } from "../../store/unreached.js";
+import { resolveNamesNow, warnOfUnknown } from "../../store/typed-names.js";
+import { warnOfUnnotified } from "../../store/unreached.js";
 import { escape } from "../../text/escape.js";
 import { filesToSend } from "../files/drafts.js";
 import { chooseTime } from "../times/times.js";
@@ -70,8 +70,8 @@ export async function sendLater(anchor, place, broadcast) {
   await schedule({ ...place, text, broadcast: broadcast || undefined, files: files.length ? files : undefined }, at);
   setDraft(place, { files: draft(place).files.filter(({ id }) => !files.includes(id)) });
   dropText(place, typed);
-  tellOfUnknown(unknown);
-  tellOfUnreached(place.channel, text);
+  warnOfUnknown(unknown);
+  warnOfUnnotified(place.channel, text);
   return true;
 }
 

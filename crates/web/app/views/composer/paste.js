@@ -1,8 +1,12 @@
 // Turns a clipboard into an edit of the markup, for both fields.
 //
 // HTML gives formats, links, lists, quotes, tables and code. If it has none of these or exceeds a limit, the plain text
-// counts, and readers see each of its signs. Code and commands get the plain text without guards. Text that this page has
+// counts, and readers see each of its signs. Code and commands get the plain text without guards. Text that this tab has
 // copied is markup again.
+//
+// This module has its own HTML reader, because the content security policy forbids the browser's. Only the plain text
+// is pasted if the clipboard's HTML exceeds 4 million characters, 50,000 nodes or 100 levels, or has a named entity
+// that browsers do not write, such as `&auml;`.
 
 import { isInCodeBlock } from "../../text/escape.js";
 import { copiedMarkup, KEPT_SIGN, markupIn } from "../../text/guards.js";

@@ -4,7 +4,7 @@ import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
 import { isLaterKnown, later } from "../../store/later.js";
 import { go } from "../../store/router.js";
-import { showTurns } from "../times/when.js";
+import { showOccurrences } from "../times/when.js";
 import { EXAMPLE, readReminder } from "./remind.js";
 import { askForReminder } from "./remind/dialog.js";
 import { conversationOf, setReminder } from "./remind/set.js";
@@ -36,7 +36,7 @@ export function RemindLine({ words }) {
     return h(
       "span",
       { "data-testid": "remind-line" },
-      h("b", null, showTurns(time)),
+      h("b", null, showOccurrences(time)),
       ` · ${reader} · `,
       h("bdi", null, shown),
     );

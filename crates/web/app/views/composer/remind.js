@@ -1,4 +1,4 @@
-// Reads the words behind `/remind`, in any of the page's languages. It understands the whole time, or it refuses.
+// Reads the words behind `/remind`, in any of the web app's languages. It understands the whole time, or it refuses.
 //
 // The time stands before the text, behind it, or in pieces at both ends. Its pieces must fit together. The text between
 // them must have no word that may belong to a time. Words in quotes are always text.

@@ -18,7 +18,7 @@ const LABELS = { "@": t("People"), "#": t("Channels"), ":": t("Emoji"), "/": t("
 /** @param {FieldRef} field @param {string} channel @param {boolean} [hasCommands] */
 export function useSuggestions(field, channel, hasCommands) {
   const [token, setToken] = useState(/** @type {Token | undefined} */ (undefined));
-  // The mark follows its choice when an answer of the server changes the order.
+  // The mark follows its choice when a response of the server changes the order.
   const [moved, setMoved] = useState("");
   useEffect(() => token && askServer(token, channel), [token?.sign, token?.typed]);
   const choices = token ? choicesFor(token, channel) : [];

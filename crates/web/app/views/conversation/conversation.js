@@ -72,7 +72,7 @@ function belowList(reader) {
 /** @param {Reader} reader */
 const dropsOf = ({ place }) => (whyClosed(place.channel) ? {} : dropZone(place));
 
-/** A closed list forgets that it was missing, so this remembers it until news of the conversation comes. @param {Reader} reader */
+/** A closed list forgets that it was missing, so this remembers it until an event of the conversation comes. @param {Reader} reader */
 function useIsMissing({ timeline }) {
   const state = useMemo(() => signal(false), [timeline]);
   const isMissing = state.value;

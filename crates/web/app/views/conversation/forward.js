@@ -1,6 +1,6 @@
 // The dialog that forwards a message to a channel or a person.
 //
-// A forward is not in the outbox, so it holds the page until its answer.
+// A forward is not in the outbox, so it holds the page until its response.
 
 import { reasonOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";

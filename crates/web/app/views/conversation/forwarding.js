@@ -1,7 +1,7 @@
 // Posts a forward. The gateway first copies the files. Nothing is posted if a copy fails, or if the dialog closes meanwhile.
 //
 // The cluster refuses the post if the source no longer has the text that the user saw.
-// It does not check the source's files, or whether it still grows, so the page reads it first.
+// It does not check the source's files, or whether it still grows, so the web app reads it first.
 
 import { ApiError, ask, exactChannelApi } from "../../api/client.js";
 import { newKey, retryKey } from "../../api/retry.js";
@@ -9,8 +9,8 @@ import { t } from "../../lib/language.js";
 import { join, openConversation } from "../../store/joined.js";
 import { isGrowing } from "../../store/streams.js";
 import { addMessage } from "../../store/timelines.js";
-import { resolveNamesNow, tellOfUnknown } from "../../store/typed-names.js";
-import { tellOfUnreached } from "../../store/unreached.js";
+import { resolveNamesNow, warnOfUnknown } from "../../store/typed-names.js";
+import { warnOfUnnotified } from "../../store/unreached.js";
 import { escape } from "../../text/escape.js";
 import { copyFiles } from "../files/copies.js";
 import { NO_COMMENT } from "../text/stock.js";
@@ -20,7 +20,7 @@ import { NO_COMMENT } from "../text/stock.js";
 /** A person has no `key` until there is a conversation. @typedef {{ id: string, title: string, key?: string, handle?: string }} Target */
 
 /**
- * The state of one dialog's tries. `keys` are by request, so that a second press after a lost answer doubles nothing.
+ * The state of one dialog's tries. `keys` are by request, so that a second press after a lost response doubles nothing.
  * `onChange` shows a newer state of the source.
  * @typedef {{ keys: Map<string, string>, copies: Copies, signal: AbortSignal,
  *   onFile: (number: number) => void, onChange: (source: Message) => void }} Tries
@@ -28,11 +28,11 @@ import { NO_COMMENT } from "../text/stock.js";
 
 /** The store may have missed an edit, so this asks the server. @param {Message} shown @param {Tries} tries */
 async function requireUnchanged(shown, { signal, onChange }) {
-  const answer = await ask("GET", `/v1/messages/${encodeURIComponent(shown.id)}`, { signal }).catch(() => null);
+  const response = await ask("GET", `/v1/messages/${encodeURIComponent(shown.id)}`, { signal }).catch(() => null);
   signal.throwIfAborted();
 
-  const source = /** @type {Message | undefined} */ (answer?.body.message);
-  if (!source) throw new ApiError(answer);
+  const source = /** @type {Message | undefined} */ (response?.body.message);
+  if (!source) throw new ApiError(response);
   if (source.deleted_at) throw new Error(t("The message was deleted."));
   if (isGrowing(source)) throw new Error(t("The message is still being written. Forward it when it is complete."));
 
@@ -71,15 +71,15 @@ export async function postForward(message, target, comment, tries) {
   keys.set(identity, key);
 
   const body = { text: text || NO_COMMENT, forward: message.id, forward_text: message.text, files };
-  const answer = await ask("POST", `${exactChannelApi(channel)}/messages`, { key, body }).catch(() => null);
-  keys.set(identity, retryKey(key, answer));
+  const response = await ask("POST", `${exactChannelApi(channel)}/messages`, { key, body }).catch(() => null);
+  keys.set(identity, retryKey(key, response));
   // Copies without a message expire.
-  if (answer?.body.code === "file_not_found") copies.clear();
-  if (answer?.body.code === "source_changed") await requireUnchanged(message, tries);
-  if (!answer?.body.message) throw new ApiError(answer);
+  if (response?.body.code === "file_not_found") copies.clear();
+  if (response?.body.code === "source_changed") await requireUnchanged(message, tries);
+  if (!response?.body.message) throw new ApiError(response);
 
-  addMessage(answer.body.message, { copies: answer.copies, storedAt: Date.now() });
-  tellOfUnknown(unknown);
-  tellOfUnreached(channel, answer.body.message.text, { posted: answer.body.message });
+  addMessage(response.body.message, { copies: response.copies, storedAt: Date.now() });
+  warnOfUnknown(unknown);
+  warnOfUnnotified(channel, response.body.message.text, { posted: response.body.message });
   join(channel).catch(() => {});
 }

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { Gateway } from "../../../tools/gateway.js";
 import { postForward } from "./forwarding.js";
 
-/** A dialog that shows Bo's message. `before` runs ahead of each request, and may return "lose" for its answer. */
+/** A dialog that shows Bo's message. `before` runs ahead of each request, and may return "lose" for its response. */
 function dialog(fields = {}) {
   const gateway = new Gateway("general");
   const source = gateway.post("bo", { text: "Friday", ...fields });

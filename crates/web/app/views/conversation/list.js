@@ -36,7 +36,7 @@ const COUNTED_MIN = 10;
 /** The next conversation is painted first. */
 const TRIM_AFTER_MS = 100;
 
-const news = lazy(() => import("./news.js"));
+const unreadHints = lazy(() => import("./unread-hints.js"));
 const keys = lazy(() => import("./keys.js"));
 const systemMessages = lazy(() => import("./system-messages.js"));
 const ephemeralRows = lazy(() => import("./ephemeral.js"));
@@ -148,7 +148,7 @@ function Rows({ reader }) {
   const ephemerals = own.filter(({ id }) =>
     (reachesStart || id > messages[0]?.id) && (reachesEnd || id < (messages.at(-1)?.id ?? ""))
   );
-  // The answer to a click on an old message is off the screen, so the button "1 new" counts it.
+  // The response to a click on an old message is off the screen, so the button "1 new" counts it.
   const before = useRef(own.length);
   useEffect(() => {
     timeline.arrivals.value += Math.max(0, own.length - before.current);
@@ -193,7 +193,7 @@ function Jump({ reader }) {
     icon("down"),
     missed ? plural(missed, "{count} new", "{count} new|messages", { count: missed }) : t("Jump to latest"),
   ]);
-  const code = leftAt !== null && reader.marker.items.length > 0 && news();
+  const code = leftAt !== null && reader.marker.items.length > 0 && unreadHints();
   return h("div", { class: "over-end" }, code && h(code.NextMention, { reader }), button);
 }
 
@@ -201,13 +201,14 @@ function Jump({ reader }) {
 function UnreadAbove({ reader }) {
   const { marker } = reader;
   useEffect(() => reader.hearOfPosition(), [marker.position, marker.unfollowedPosition, marker.items.length]);
-  const code = marker.hasUnreadAbove.value && news();
+  const code = marker.hasUnreadAbove.value && unreadHints();
   return code && h(code.UnreadAbove, { reader });
 }
 
 /** @param {{ reader: Reader }} props */
 export function InThreads({ reader }) {
-  const code = !reader.place.thread && !route.value.query.has("thread") && reader.marker.items.length > 0 && news();
+  const code = !reader.place.thread && !route.value.query.has("thread") && reader.marker.items.length > 0 &&
+    unreadHints();
   return code && h(code.InThreads, { reader });
 }
 

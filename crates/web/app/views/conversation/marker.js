@@ -48,7 +48,7 @@ export class Marker {
   /** After "Mark as unread", reading goes on only at the next visit. */
   #isHeld = false;
   #seen = new Seen();
-  #told = "";
+  #reported = "";
   /** The items whose "done" is under way, or was refused. @type {Set<string>} */
   #marked = new Set();
 
@@ -134,7 +134,7 @@ export class Marker {
     this.visible = visible;
     if (visible.length) [this.firstVisible.value, this.lastVisible.value] = [visible[0], visible[visible.length - 1]];
     if (this.#isHeld) return false;
-    // A user who leaves before the end of an answer must find it unread.
+    // A user who leaves before the end of a reply must find it unread.
     const last = this.timeline.window.peek().ids.findLast((id) => !isOld(id)) ?? "";
     const whole = visible.filter((id) => id !== last || !isGrowing(peekMessage(id)));
     const isWaiting = this.#seen.look(isWatching() ? whole : [], performance.now());
@@ -166,7 +166,7 @@ export class Marker {
     const from = position ?? this.unfollowedPosition;
     const next = thread && from && this.#advance(from);
     // A refused write brings the items back, and must not be repeated without end.
-    if (next && next !== this.#told) (position ? markThreadRead : setThreadPosition)(thread, this.#told = next);
+    if (next && next !== this.#reported) (position ? markThreadRead : setThreadPosition)(thread, this.#reported = next);
     this.known = this.position;
   }
 
@@ -179,8 +179,10 @@ export class Marker {
     const last = window.ids.findLast((id) => !isGone(id));
     const isAllSeen = window.isAtEnd && isWatching() && !isWaiting && (!last || visible.includes(last));
     const newest = unread.peek(this.key)?.newest ?? "";
-    if (isAllSeen && hasUnread(this.key) && readUpTo(this.key) >= (window.ids.at(-1) ?? "") && newest !== this.#told) {
-      passUnshown(this.key, this.#told = newest);
+    if (
+      isAllSeen && hasUnread(this.key) && readUpTo(this.key) >= (window.ids.at(-1) ?? "") && newest !== this.#reported
+    ) {
+      passUnshown(this.key, this.#reported = newest);
     }
     const read = this.known = this.position;
     const isSkipped = (/** @type {string} */ id) => id > (read ?? id) && id < visible[0] && !isOld(id);

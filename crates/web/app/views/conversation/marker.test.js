@@ -1,4 +1,4 @@
-// Promise S7 on the page, under random posts, scrolling, late events and resets. `SEED=7` runs one seed, `SEEDS=500` more.
+// Promise S7 on the web app, under random posts, scrolling, late events and resets. `SEED=7` runs one seed, `SEEDS=500` more.
 
 import assert from "node:assert";
 import { test } from "node:test";
@@ -33,7 +33,7 @@ function pass(ms) {
   for (const [timer, { run, at }] of [...timers]) if (at <= now && timers.delete(timer)) run();
 }
 
-/** A closed cluster, in which each message of bob mentions the user. */
+/** A cluster with accounts, in which each message of bob mentions the user. */
 class Cluster extends Gateway {
   /** By thread. The conversation's own position is under `undefined`. */
   positions = new Map();
@@ -133,9 +133,9 @@ class World {
 
   step() {
     const { cluster, random, any } = this;
-    const [answer, look] = [() => any(cluster.requests)?.answer(), () => this.look()];
+    const [response, look] = [() => any(cluster.requests)?.answer(), () => this.look()];
     const thread = random(3) ? undefined : this.first;
-    const often = [answer, answer, answer, look, look, () => any(cluster.requests)?.run(), () => pass(600)];
+    const often = [response, response, response, look, look, () => any(cluster.requests)?.run(), () => pass(600)];
     const sometimes = [
       () => this.hear(1),
       () => this.hear(20),

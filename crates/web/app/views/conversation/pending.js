@@ -50,7 +50,7 @@ async function askToDiscard(entry) {
 /** @param {Entry} entry */
 function whyWaiting({ state, reason = "" }) {
   if (state === "waiting") return reason;
-  if (connection.value.isTroubled) return t("Waiting for the connection");
+  if (connection.value.isDown) return t("Waiting for the connection");
   return state === "uploading" ? t("Goes out when its files are uploaded") : t("Goes out after your earlier message");
 }
 
@@ -99,7 +99,7 @@ const failed = (entry, canEdit) => [
 ];
 
 /**
- * The people that the page knows give a preview of the mentions. A name in doubt must not look like a mention.
+ * The people that the web app knows give a preview of the mentions. A name in doubt must not look like a mention.
  * @param {Entry} entry @param {boolean} isSending
  */
 function content({ text, hasNames, state }, isSending) {

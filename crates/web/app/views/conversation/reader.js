@@ -34,7 +34,7 @@ export class Reader {
   /** The number of arrivals when the reader left the end. Null at the end. */
   leftAt = signal(/** @type {number | null} */ (null));
   /** Changes when the list is to be drawn again. */
-  turn = signal(0);
+  revision = signal(0);
   /** What nobody sees at first, such as the toolbars, waits for the first paint. */
   isPainted = signal(false);
   /** @type {Anchor | undefined} */
@@ -131,7 +131,7 @@ export class Reader {
     this.#wasAway = this.#hasPainted = false;
     this.#openedAt = performance.now();
     this.#sight = new Sight();
-    this.turn.value = this.turn.peek() + 1;
+    this.revision.value = this.revision.peek() + 1;
   }
 
   /** Forgets the visit. A further drawing has only the last screen of rows. */
@@ -146,7 +146,7 @@ export class Reader {
   /** @param {Goal} goal */
   #aim(goal) {
     this.#goal = goal;
-    this.turn.value = this.turn.peek() + 1;
+    this.revision.value = this.revision.peek() + 1;
   }
 
   /** @param {Goal} goal @param {Promise<void>} loaded */
@@ -202,7 +202,7 @@ export class Reader {
   /** The messages of the next drawing. @param {string[]} ids */
   choose(ids) {
     const { isAtStart, isAtEnd, status } = this.timeline.window.value;
-    this.turn.value;
+    this.revision.value;
     removals.value;
     this.anchor?.beforeDrawing();
     const isPlaced = status === "ready" && Boolean(this.#span || this.#goal || !this.#isLoading);
@@ -279,7 +279,7 @@ export class Reader {
     const { isAtStart, isAtEnd, status } = timeline.window.peek();
     if (!anchor?.scroller.clientHeight || status !== "ready") return;
     const isEnough = this.#drawn.isWhole || (this.#drawn.isFull && anchor.isFollowing);
-    if (this.#goal || (this.#span && !isEnough)) return void (this.turn.value += 1);
+    if (this.#goal || (this.#span && !isEnough)) return void (this.revision.value += 1);
     if (this.#isLoading) return;
     const { above, below } = anchor.room();
     if (above < SCREENS_AHEAD && !isAtStart) timeline.loadOlder();

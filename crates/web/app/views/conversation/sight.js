@@ -4,9 +4,9 @@
 
 /** A line's box is higher than its letters, so this much of a text may be cut off. */
 const SLACK_PX = 4;
-/** A text that fills this share of the list counts, however long it is. */
+/** A text that fills this fraction of the list counts, however long it is. */
 const SCREENFUL = 0.75;
-/** The end of a text whose start has scrolled away must fill this share. */
+/** The end of a text whose start has scrolled away must fill this fraction. */
 const REST = 0.25;
 
 export class Sight {

@@ -9,7 +9,7 @@ const { hearEvent } = await import("../../store/events.js");
 const { message } = await import("../../store/messages.js");
 const { StarsLink } = await import("./stars.js");
 
-/** Draws the link of a channel with two starred messages, of which the page has loaded the second. */
+/** Draws the link of a channel with two starred messages, of which the web app has loaded the second. */
 async function header(channel, isAtStart) {
   const gateway = new Gateway(channel);
   const [old, loaded] = ["old", "new"].map((text) => gateway.post("bob", { text, starred_by: ["bob"] }));

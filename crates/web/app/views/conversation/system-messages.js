@@ -1,4 +1,4 @@
-// The quiet lines between a channel's messages that tell of changes to its members, its topic and its privacy,
+// The quiet lines between a channel's messages that report changes to its members, its topic and its privacy,
 // and of threads that have left it.
 
 import { h } from "../../lib/dom.js";
@@ -18,7 +18,7 @@ import { merged } from "./system-runs.js";
 const NAMES_MAX = 3;
 
 /** Null if the thread has come back. @param {string} key @param {string} thread @param {string} name @returns {[IconName, Child] | null} */
-function tellOfMove(key, thread, name) {
+function describeMove(key, thread, name) {
   const first = messageOf(thread) ?? movedTo(thread);
   if (!first) return ["thread", t("{name} moved a thread to another channel", { name })];
   if (first.channel === key) return null;
@@ -28,7 +28,7 @@ function tellOfMove(key, thread, name) {
 }
 
 /** Null for a type of a later release. @param {string} key @param {SystemMessage} message @returns {[IconName, Child] | null} */
-function tell(key, { type, user, members, others, thread }) {
+function describe(key, { type, user, members, others, thread }) {
   const count = members.length + others;
   const values = {
     name: user ? nameOf(user) : t("An admin"),
@@ -50,7 +50,7 @@ function tell(key, { type, user, members, others, thread }) {
     case "made_private":
       return ["lock", t("{name} made the channel private", values)];
     case "thread_moved":
-      return tellOfMove(key, thread ?? "", values.name);
+      return describeMove(key, thread ?? "", values.name);
     default:
       return null;
   }
@@ -58,12 +58,12 @@ function tell(key, { type, user, members, others, thread }) {
 
 /** @param {{ channel: string, message: SystemMessage }} props */
 function Line({ channel, message }) {
-  const told = tell(channel, message);
-  return told && h(
+  const description = describe(channel, message);
+  return description && h(
     "div",
     { class: "system-message", "data-testid": "system-message" },
-    icon(told[0]),
-    h("p", null, told[1], " ", h(Clock, { at: message.at })),
+    icon(description[0]),
+    h("p", null, description[1], " ", h(Clock, { at: message.at })),
   );
 }
 

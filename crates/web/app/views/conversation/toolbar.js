@@ -65,7 +65,7 @@ export function Toolbar({ message, reader, wasVisited }) {
     wasVisited && h("span", { class: "divider" }),
     tool("react", t("React"), LETTERS.react, (button) => pickReaction(button, message)),
     canReply(reader) && tool("thread", t("Reply in thread"), LETTERS.reply, () => openThread(thread)),
-    // An open cluster has no saved messages.
+    // A cluster without accounts has no saved messages.
     isShared()
       ? tool("later", t("Save for later"), LETTERS.save, () => toggleSaved(message), {
         "aria-pressed": isSaved(message.id),

@@ -25,7 +25,7 @@ const TILES_MAX = 10;
 
 const voiceCode = lazy(() => import("./voice.js"), "views/files/voice.css");
 
-/** The attributes of a link that shows a file if the page can, and otherwise saves it. @param {Attached} file @param {Attached[]} all */
+/** The attributes of a link that shows a file if the web app can, and otherwise saves it. @param {Attached} file @param {Attached[]} all */
 export function linkOf(file, all) {
   const kind = kindOf(file);
   const isPdf = kind === "pdf" && navigator.pdfViewerEnabled;

@@ -29,16 +29,16 @@ export async function copyFiles(files, channel, { copies, signal, onFile }) {
 
     onFile(ids.length + 1);
     const options = { key: copy.key, body: { channel }, signal, timeoutMs: COPY_MS };
-    const answer = await ask("POST", `${contentPath(id)}/copies`, options).catch(() => null);
+    const response = await ask("POST", `${contentPath(id)}/copies`, options).catch(() => null);
     signal.throwIfAborted();
-    copy.key = retryKey(copy.key, answer);
-    if (answer?.status !== 201) {
-      const reason = new ApiError(answer).message;
+    copy.key = retryKey(copy.key, response);
+    if (response?.status !== 201) {
+      const reason = new ApiError(response).message;
       throw new Error(t("Nothing was forwarded, because {name} could not be copied. {reason}", { name, reason }));
     }
 
-    copy.id = answer.body.file.id;
-    ids.push(answer.body.file.id);
+    copy.id = response.body.file.id;
+    ids.push(response.body.file.id);
   }
   return ids;
 }

@@ -8,7 +8,7 @@ const FILES = [{ id: "1", name: "a.png" }, { id: "2", name: "b.png" }];
 const copied = (id) => Response.json({ file: { id } }, { status: 201 });
 const newWatch = (signal = new AbortController().signal) => ({ copies: new Map(), signal, onFile() {} });
 
-/** Gives these answers over HTTP, where null is a lost one. Returns the keys of the requests. */
+/** Gives these responses over HTTP, where null is a lost one. Returns the keys of the requests. */
 function answerWith(...answers) {
   const keys = [];
   link.carrier = () => assert.fail("a socket takes no copy");

@@ -1,4 +1,4 @@
-// How the page presents a file: its kind, its size in words, and its box.
+// How the web app presents a file: its kind, its size in words, and its box.
 
 import { urlOf } from "../../api/client.js";
 import { showNumber, t } from "../../lib/language.js";
@@ -32,16 +32,7 @@ export function showFacts({ name, size }) {
   return extension ? `${extension} · ${showSize(size)}` : showSize(size);
 }
 
-/** The name of a voice message holds its length, which a browser's recording lacks. @param {number} seconds @param {string} type */
-export function voiceName(seconds, type) {
-  const whole = Math.max(1, Math.round(seconds));
-  const extension = type.includes("mp4") ? "m4a" : type.includes("ogg") ? "ogg" : "weba";
-  // Every reader's page recognizes a voice message by this name.
-  // deno-lint-ignore texts/untranslated
-  return `Voice message (${Math.floor(whole / 60)}m${String(whole % 60).padStart(2, "0")}s).${extension}`;
-}
-
-/** Null for any other name. @param {{ name: string }} file */
+/** The length in the name of a voice message, or null for any other name. @param {{ name: string }} file */
 export function voiceSeconds({ name }) {
   const parts = VOICE.exec(name);
   return parts && 60 * Number(parts[1]) + Number(parts[2]);
@@ -80,10 +71,10 @@ export function fit(image, box) {
 /** @param {string} id */
 export const contentPath = (id) => /** @type {const} */ (`/v1/files/${id}`);
 
-/** The gateway answers with the image itself if it has no thumbnail. @param {string} id */
+/** The gateway responds with the image itself if it has no thumbnail. @param {string} id */
 export const thumbnailPath = (id) => /** @type {const} */ (`${contentPath(id)}/thumbnail`);
 
-/** Browsers show this answer, and do not save it. @param {string} id */
+/** Browsers show this response, and do not save it. @param {string} id */
 export const pdfPath = (id) => `${contentPath(id)}/pdf`;
 
 /**

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { BOX, cropOf, fit, kindOf, showFacts, showSize, voiceName, voiceSeconds } from "./describe.js";
+import { BOX, cropOf, fit, kindOf, showFacts, showSize, voiceSeconds } from "./describe.js";
+import { voiceName } from "./voice-name.js";
 
 test("a size has at most three digits", () => {
   const sizes = [0, 999, 1_000, 999_499, 999_500, 9_949_000, 9_960_000, 2 ** 30];

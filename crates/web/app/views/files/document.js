@@ -1,4 +1,6 @@
 // Shows a text file or a PDF over the whole window. Text stays text, and a PDF goes to the browser's own viewer.
+//
+// The frame for PDFs has no `sandbox`, which would leave WebKit's viewer empty.
 
 import { urlOf } from "../../api/client.js";
 import { Highlighted } from "../../highlight/code.js";
@@ -124,9 +126,9 @@ function Plain({ file, close }) {
     ? h(Rows, { text })
     : h("pre", { ref }, h("code", null, h(Highlighted, { code: text || t("The file is empty."), language })));
   const size = showSize(TEXT_BYTES_MAX);
-  const share = isLong ? ` · ${isAtEnd ? t("The last {size}", { size }) : t("The first {size}", { size })}` : "";
+  const extent = isLong ? ` · ${isAtEnd ? t("The last {size}", { size }) : t("The first {size}", { size })}` : "";
   return [
-    h(ViewerBar, { file, facts: showFacts(file) + share, close }),
+    h(ViewerBar, { file, facts: showFacts(file) + extent, close }),
     paper(content),
     h(
       "div",

@@ -1,12 +1,16 @@
 // The bytes of unsent files: in this tab's memory, and in IndexedDB for the next visit and for other tabs.
 //
-// Local storage has a mark for each file in IndexedDB, so a page without unsent files never opens the database.
+// Local storage has a mark for each file in IndexedDB, so a tab without unsent files never opens the database.
+//
+// A file of up to 256 MiB is copied into IndexedDB when it is attached, and is removed with its last record or at
+// sign-out. If the browser refuses it, the web app sends from memory, asks the user to keep the tab open, and holds
+// back its own reloads.
 
 import { readBytes, removeBytes, writeBytes } from "../../store/bytes.js";
 import { names, read, write } from "../../store/keep.js";
 
 const MARK = "bytes:";
-/** Offline, the page does not know the server's limit, and must not fill the disk with a film. */
+/** Offline, the web app does not know the server's limit, and must not fill the disk with a film. */
 const BYTES_MAX = 256 * 2 ** 20;
 /** Until then, a draft that waits for a sign-in in another tab may name the file. */
 const ORPHAN_AFTER_MS = 24 * 3_600_000;

@@ -13,10 +13,10 @@ export async function readPart(path, start, end, signal) {
   if (!bytes.length) return { bytes, type: "" };
   const signals = [AbortSignal.timeout(READ_MS), ...signal ? [signal] : []];
   const headers = { Range: `bytes=${start}-${end - 1}` };
-  const answer = await fetchHere(path, { headers, signal: AbortSignal.any(signals) });
-  const reader = answer.body?.getReader();
+  const response = await fetchHere(path, { headers, signal: AbortSignal.any(signals) });
+  const reader = response.body?.getReader();
   try {
-    if (!reader || !(start ? answer.status === 206 : answer.ok)) throw new Error(`HTTP ${answer.status}`);
+    if (!reader || !(start ? response.status === 206 : response.ok)) throw new Error(`HTTP ${response.status}`);
     let length = 0;
     while (length < bytes.length) {
       const { value } = await reader.read();
@@ -24,7 +24,7 @@ export async function readPart(path, start, end, signal) {
       bytes.set(value.subarray(0, bytes.length - length), length);
       length += value.length;
     }
-    return { bytes: bytes.subarray(0, length), type: answer.headers.get("Content-Type") };
+    return { bytes: bytes.subarray(0, length), type: response.headers.get("Content-Type") };
   } finally {
     reader?.cancel().catch(() => {});
   }

@@ -9,8 +9,8 @@ const SHARP_BOX = { width: 2 * BOX.width, height: 2 * BOX.height };
 const BYTES_MAX = 256 * 1024;
 const QUALITY = 0.85;
 
-/** A decoded photo takes 50 MB or more, so they take turns. @type {Promise<unknown>} */
-let turn = Promise.resolve();
+/** A decoded photo takes 50 MB or more, so they are decoded one at a time. @type {Promise<unknown>} */
+let queue = Promise.resolve();
 
 /** @param {HTMLCanvasElement} canvas @param {string} type @returns {Promise<Blob | null>} */
 const encode = (canvas, type) => new Promise((done) => canvas.toBlob(done, type, QUALITY));
@@ -41,7 +41,7 @@ async function make(file) {
 /** Null for a file that is no image, or that the browser cannot decode. @param {File} file */
 export function thumbnailOf(file) {
   if (!/^image\/(png|jpeg|gif|webp)$/.test(file.type)) return Promise.resolve(null);
-  const made = turn.then(() => make(file)).catch(() => null);
-  turn = made;
+  const made = queue.then(() => make(file)).catch(() => null);
+  queue = made;
   return made;
 }

@@ -3,6 +3,10 @@
 // So an upload goes on when its file moves into the outbox, begins again after a reload, and ends with its record.
 // The tab that uploads a file renews a lease in local storage, and other tabs wait for it.
 // Two uploads of one file do no harm, because they have one idempotency key.
+//
+// The lease replaces Web Locks, which plain HTTP lacks. The cluster removes a file without a message after 24 hours, so
+// the web app uploads it again after 23. An entry whose ids are fixed uploads again only after `file_not_found`, which
+// proves that its message was not stored.
 
 import { reasonOf } from "../../api/client.js";
 import { pause } from "../../api/retry.js";

@@ -42,7 +42,7 @@ globalThis.XMLHttpRequest = class {
   }
 };
 
-/** A gateway that answers at once. Returns the texts and files of its messages. */
+/** A gateway that responds at once. Returns the texts and files of its messages. */
 function connect(refuse = () => null) {
   const gateway = new Gateway("general");
   link.carrier = (method, path, options) =>

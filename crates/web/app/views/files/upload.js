@@ -1,19 +1,19 @@
 // Sends a file to the gateway. All tries have one idempotency key, so a retry resumes the upload.
 
-import { ANSWER_MS, ApiError, askOverHttp, bodyOf, get, link, machine, userHeaders } from "../../api/client.js";
+import { ApiError, askOverHttp, bodyOf, get, link, machine, TIMEOUT_MS, userHeaders } from "../../api/client.js";
 import { newKey, sendWithRetries, staysQueued } from "../../api/retry.js";
 import { showNumber, t } from "../../lib/language.js";
 import { thumbnailPath } from "./describe.js";
-/** @import { Answer } from "../../api/client.js" */
+/** @import { ApiResponse } from "../../api/client.js" */
 /** @import { Attached } from "./describe.js" */
 
 /** @typedef {{ signal: AbortSignal, onProgress: (share: number) => void }} Watch */
 
 /**
- * One try. The status is 0 without an answer. It ends after `timeoutMs` without progress, or when the page changes the
- * machine. `fetch` would tell no progress.
+ * One try. The status is 0 without a response. It ends after `timeoutMs` without progress, or when the web app changes the
+ * machine. `fetch` would report no progress.
  * @param {string} path @param {File} file @param {string} key @param {Watch & { timeoutMs: number }} watch
- * @returns {Promise<Answer>}
+ * @returns {Promise<ApiResponse>}
  */
 function send(path, file, key, { signal, onProgress, timeoutMs }) {
   const request = new XMLHttpRequest();
@@ -39,7 +39,7 @@ function send(path, file, key, { signal, onProgress, timeoutMs }) {
   });
 }
 
-/** A browser may lose the refusal of a long body, so the page asks first. @param {File} file @param {AbortSignal} signal */
+/** A browser may lose the refusal of a long body, so the web app asks first. @param {File} file @param {AbortSignal} signal */
 async function checkSize(file, signal) {
   const limits = await get("/v1/limits", { signal }).catch(() => null);
   if (!limits || file.size <= limits.file_bytes_max) return;
@@ -64,17 +64,17 @@ const checkReadable = (file) =>
 export async function upload(channel, file, watch) {
   const path = `/v1/channels/${encodeURIComponent(channel)}/files?name=${encodeURIComponent(file.name)}`;
   await checkSize(file, watch.signal);
-  const answer = await sendWithRetries(async (key, attempt) => {
+  const response = await sendWithRetries(async (key, attempt) => {
     await checkReadable(file);
     watch.signal.throwIfAborted();
     // A proxy may take the whole file before it passes it on, so each try waits longer.
-    const answer = await send(path, file, key, { ...watch, timeoutMs: 3 * ANSWER_MS * attempt });
-    if (answer.status === 401) link.onUnauthorized();
-    return answer;
+    const response = await send(path, file, key, { ...watch, timeoutMs: 3 * TIMEOUT_MS * attempt });
+    if (response.status === 401) link.onUnauthorized();
+    return response;
   }, { key: watch.key, shouldRetry: staysQueued });
 
-  if (answer.status !== 201) throw new ApiError(answer);
-  return answer.body.file;
+  if (response.status !== 201) throw new ApiError(response);
+  return response.body.file;
 }
 
 /** After a failure, readers get the whole image instead. @param {string} id @param {Blob} blob */

@@ -51,13 +51,13 @@ function bringBack(group) {
 }
 
 /** @param {(() => unknown) | undefined} undo */
-export const tellDone = (undo) => toast(t("Marked as done."), { undo });
+export const announceDone = (undo) => toast(t("Marked as done."), { undo });
 
 /** The messages of due reminders stay saved. @param {Group[]} groups of the inbox */
 export function finishCards(groups) {
   const isFew = groups.flatMap(({ ids }) => ids).length <= UNDONE_MAX;
   dismiss(groups);
-  tellDone(isFew ? () => groups.forEach(bringBack) : undefined);
+  announceDone(isFew ? () => groups.forEach(bringBack) : undefined);
 }
 
 /** "Done" on a card of the inbox. @param {Group} group */
@@ -77,7 +77,7 @@ export function finishSaved(group) {
   dismiss([group]);
   const undos = ids.map(unsave);
 
-  tellDone(() => {
+  announceDone(() => {
     undos.forEach((undo) => undo());
     for (const { id, reason } of items) bringBack({ key: id, ids: [id], channel, reason });
   });

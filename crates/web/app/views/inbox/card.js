@@ -1,4 +1,4 @@
-// The frame of a card in the inbox and in its sister screens: where its messages are, the actions, and a box for the answer.
+// The frame of a card in the inbox and in its sister screens: where its messages are, the actions, and a box for the reply.
 
 import { h } from "../../lib/dom.js";
 import { useRef, useState } from "../../lib/hooks.js";
@@ -60,8 +60,8 @@ export function actionButton({ label, icon: sign, key, run, words, isMain }) {
  * @param {string} props.href
  * @param {Child} props.where the first line
  * @param {Action[]} props.actions
- * @param {Place} props.place of an answer
- * @param {boolean} [props.showsAnswers] whether the children have the user's stored answers
+ * @param {Place} props.place of a reply
+ * @param {boolean} [props.showsAnswers] whether the children have the user's stored replies
  * @param {Child} [props.children]
  */
 export function Card({ name, label, href, where, actions, place, showsAnswers, children }) {

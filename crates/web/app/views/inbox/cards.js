@@ -31,7 +31,7 @@ export function Cards({ hints, children }) {
   });
   const onFocusIn = (/** @type {Event} */ { target }) => {
     const element = /** @type {HTMLElement} */ (target);
-    // The next card would take the rest of a typed answer as commands.
+    // The next card would take the rest of a typed reply as commands.
     const card = element.closest(".write") ? null : element.closest(".item");
     focused.current = { place: cards().findIndex((one) => one === card), card, isFirst: false };
   };

@@ -8,10 +8,10 @@
 
 const SHOWN_MAX = 5;
 
-/** These reasons ask for an answer. The strongest comes last, and names its card. */
+/** These reasons ask for a reply. The strongest comes last, and names its card. */
 const ASKING = ["everyone", "keyword", "mention"];
 
-/** A message that asks for an answer shares its card only with its thread. @param {Listed} item */
+/** A message that asks for a reply shares its card only with its thread. @param {Listed} item */
 function keyOf({ id, channel, reason, thread }) {
   if (ASKING.includes(reason)) return `thread/${thread ?? id}`;
   if (!["direct", "reply", "channel"].includes(reason)) return id;

@@ -45,7 +45,7 @@ const newActions = (group) => [
   doneAction(() => finishCard(group)),
 ];
 
-/** The card that has the focus and a box for an answer. If it went by itself, the user's next key would hit another card. */
+/** The card that has the focus and a box for a reply. If it went by itself, the user's next key would hit another card. */
 function answeredKey() {
   const card = document.activeElement?.closest("[data-group]");
   return card?.querySelector(".write") && card.getAttribute("data-group");

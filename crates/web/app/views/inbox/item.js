@@ -50,7 +50,7 @@ function Item({ group: { key, ids, asking, channel, reason, thread }, actions, i
   const size = ids.length > 1 &&
     h("span", { class: "wide-only" }, ` · ${plural(ids.length, "{count} message", "{count} messages")}`);
   const where = [icon(sign), h("span", { class: "cut" }, words(h("b", null, h("bdi", null, labelOf(channel)))), size)];
-  // An answer goes to the thread, except in a direct conversation.
+  // A reply goes to the thread, except in a direct conversation.
   const place = { channel, thread: thread ?? (isDirect(channel) ? undefined : ids.at(-1)) };
   const shown = shownOf({ ids, asking });
   const earlier = ids.length - shown.length;

@@ -35,7 +35,7 @@ const opening = (href) => (/** @type {MouseEvent} */ event) => {
 
   const focused = document.activeElement;
   const open = () => {
-    // A key may have begun an answer in the card, whose rest must not go to the conversation.
+    // A key may have begun a reply in the card, whose rest must not go to the conversation.
     if (row.isConnected && document.activeElement === focused && !getSelection()?.toString()) go(href);
   };
   setTimeout(open, isTouch() ? 0 : DOUBLE_CLICK_MS);

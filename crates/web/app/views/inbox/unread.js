@@ -178,7 +178,7 @@ const answeredKey = () =>
 
 export function Unread() {
   const [count, setCount] = useState(CONVERSATIONS_PAGE);
-  // No card moves while the user reads, so a conversation with later news comes last.
+  // No card moves while the user reads, so a conversation with later messages comes last.
   const placed = useMemo(() => /** @type {Set<string>} */ (new Set()), []);
   const { byChannel, list } = useUnreadThreads();
   const threadsOf = (/** @type {string} */ key) => byChannel.get(key) ?? [];

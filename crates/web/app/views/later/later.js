@@ -20,7 +20,7 @@ const mayHaveTimers = () => later.value || !isLaterKnown();
 /** @param {() => Child} view */
 const onceKnown = (view) => isLaterKnown() ? view : Waiting;
 
-/** An open cluster has only drafts. */
+/** A cluster without accounts has only drafts. */
 const tabs = () =>
   [
     summary.value && { name: "", label: t("Saved|messages"), count: later.value?.saved.length ?? 0, view: Saved },

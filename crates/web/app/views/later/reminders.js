@@ -1,15 +1,15 @@
 // The reminders that are not due yet, soonest first: those of messages, and those of `/remind`.
 
-import { browserZone } from "../../lib/days.js";
 import { h } from "../../lib/dom.js";
 import { rich, t } from "../../lib/language.js";
+import { browserZone } from "../../lib/time.js";
 import { isDirect, labelOf } from "../../store/channels.js";
 import { isLeaving, isWaitingMessage, later, remindOf, scheduled, unsave } from "../../store/later.js";
 import { message } from "../../store/messages.js";
 import { channelPath } from "../../store/router.js";
 import { gistOf } from "../cards/content.js";
 import { askForReminder } from "../composer/remind/dialog.js";
-import { doneAction, finishSaved, remindActions, tellDone } from "../inbox/actions.js";
+import { announceDone, doneAction, finishSaved, remindActions } from "../inbox/actions.js";
 import { actionButton } from "../inbox/card.js";
 import { authorOf, MessageAvatar, viaOf } from "../people/author.js";
 import { showRepeat, showWhen } from "../times/when.js";
@@ -46,7 +46,7 @@ function OfMessage({ id, at }) {
   const time = h("b", null, showWhen(at));
   if (!found) {
     const gone = { picture: tile("clock"), about: time, text: t("You can no longer read this message.") };
-    return found === null && h(Entry, gone, buttons([doneAction(() => tellDone(unsave(id)))]));
+    return found === null && h(Entry, gone, buttons([doneAction(() => announceDone(unsave(id)))]));
   }
   const group = { ids: [id], channel: found.channel };
   const about = [time, " · ", origin(found)];
@@ -60,7 +60,7 @@ function OfMessage({ id, at }) {
 
 /** @param {Scheduled} reminder */
 async function finishText({ id, text, at }) {
-  if (await cancel(id)) tellDone(() => attempt(remindOf({ text, at: new Date(at) })));
+  if (await cancel(id)) announceDone(() => attempt(remindOf({ text, at: new Date(at) })));
 }
 
 /** "Done" would not say that it ends a series, or that others get no reminder. @param {{ reminder: Scheduled }} props */

@@ -31,7 +31,7 @@ const TITLES = {
 /** A text between backticks is a command. @param {string} text */
 export const withCode = (text) => text.split("`").map((part, place) => place % 2 ? h("code", null, part) : part);
 
-/** Only an operator may change where data goes, so the page explains and does not act. @param {string} title @param {string[]} steps */
+/** Only an operator may change where data goes, so the web app explains and does not act. @param {string} title @param {string[]} steps */
 export const showSteps = (title, steps) =>
   openDialog({ title }, () => h("ol", { class: "operator-steps" }, steps.map((step) => h("li", null, withCode(step)))));
 

@@ -27,8 +27,8 @@ export function take(all) {
 
 async function load() {
   isBusy = true;
-  const answer = await ask("GET", "/v1/machines").catch(() => null);
-  take(answer?.body.problems ?? []);
+  const response = await ask("GET", "/v1/machines").catch(() => null);
+  take(response?.body.problems ?? []);
 }
 
 /** Asks for the problems when the cluster has a new state. @param {Cluster} cluster */

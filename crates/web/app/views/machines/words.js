@@ -16,8 +16,8 @@ const STATES = {
   drained: (name) => t("{name} is out for maintenance.", { name }),
 };
 
-/** @param {Machine[]} machines @param {Machine[]} troubled */
-function storageOf(machines, troubled) {
+/** @param {Machine[]} machines @param {Machine[]} unhealthy */
+function storageOf(machines, unhealthy) {
   const all = machines.filter(({ nodes }) => nodes.length).length;
   const storing = machines.filter(storesMessages).length;
   if (all === 1) return t("Each message is written to its disk before it counts as sent.");
@@ -29,12 +29,12 @@ function storageOf(machines, troubled) {
     );
   }
   const count = Math.max(storing, 1);
-  return troubled.length === 1
+  return unhealthy.length === 1
     ? plural(
       count,
       "Until {name} is back, new messages are stored on {count} machine instead of {all}.",
       "Until {name} is back, new messages are stored on {count} machines instead of {all}.",
-      { name: troubled[0].name, all },
+      { name: unhealthy[0].name, all },
     )
     : plural(
       count,
@@ -47,23 +47,23 @@ function storageOf(machines, troubled) {
 /** @param {MachineList} list */
 export function summary({ machines, problems }) {
   const real = problems.filter(({ kind }) => kind !== "no_backup");
-  const troubled = machines.filter(({ state }) => state !== "healthy");
+  const unhealthy = machines.filter(({ state }) => state !== "healthy");
   // deno-lint-ignore texts/untranslated
   const stops = real.some(({ kind, id }) => kind === "no_quorum" || id === "disk no_texts");
-  const stored = storageOf(machines, troubled);
+  const stored = storageOf(machines, unhealthy);
   if (stops) {
     return { level: "bad", headline: t("Your team cannot send messages."), note: t("Nothing that was sent is lost.") };
   }
-  if (troubled.length) {
-    const [{ name, state, host }] = troubled;
+  if (unhealthy.length) {
+    const [{ name, state, host }] = unhealthy;
     const wasSlow = state === "set_aside" && real.some(({ kind, machine }) => kind === "slow" && machine === host);
-    const names = listed(troubled.map(({ name }) => name));
-    const what = troubled.length === 1 && wasSlow
+    const names = listed(unhealthy.map(({ name }) => name));
+    const what = unhealthy.length === 1 && wasSlow
       ? t("{name} is slow, and was set aside.", { name })
-      : troubled.length === 1 && STATES[state]
+      : unhealthy.length === 1 && STATES[state]
       ? STATES[state](name)
-      : plural(troubled.length, "{names} needs attention.", "{names} need attention.", { names });
-    const effect = troubled.some(({ state }) => state === "slow")
+      : plural(unhealthy.length, "{names} needs attention.", "{names} need attention.", { names });
+    const effect = unhealthy.some(({ state }) => state === "slow")
       ? t("Sending takes longer.")
       : t("Your team can work as usual.");
     return { level: "warn", headline: `${what} ${effect}`, note: stored };

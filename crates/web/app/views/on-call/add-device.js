@@ -28,7 +28,7 @@ const askAndAdd = (device, field) =>
     );
   }).closed;
 
-/** Anybody who guesses a topic can read it, so the page suggests a random one. @param {string[]} servers */
+/** Anybody who guesses a topic can read it, so the web app suggests a random one. @param {string[]} servers */
 const topicField = (servers) => ({
   label: t("Address of the topic"),
   name: "url",

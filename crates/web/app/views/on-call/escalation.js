@@ -14,24 +14,24 @@ import { saveTeam } from "./saving.js";
 /** @import { EscalationPolicy, EscalationStep, OnCallTeam } from "../../api/types.js" */
 
 const REPEATS = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, Infinity];
-/** With 0, only news ends an acknowledgement. */
+/** With 0, only a new firing ends an acknowledgement. */
 const ACKNOWLEDGED_S = [1_800, 3_600, 7_200, 14_400, 28_800, 86_400, 0];
 
 /** @param {OnCallTeam} team @param {(latest: EscalationPolicy) => EscalationPolicy} change */
 const save = (team, change) => saveTeam(team, ({ policy }) => ({ policy: change(policy) }));
 
-/** @param {OnCallTeam} team @param {number} place */
-const delayChoice = (team, place) =>
+/** @param {OnCallTeam} team @param {number} index */
+const delayChoice = (team, index) =>
   choice({
     label: t("Time since the first step"),
-    value: timesOf(team.policy)[place],
-    values: delaysFor(team.policy, place),
+    value: timesOf(team.policy)[index],
+    values: delaysFor(team.policy, index),
     show: lasted,
-  }, team.may_edit && ((seconds) => save(team, (policy) => withDelay(policy, place, seconds))));
+  }, team.may_edit && ((seconds) => save(team, (policy) => withDelay(policy, index, seconds))));
 
-/** @param {OnCallTeam} team @param {EscalationStep} step @param {number} place */
-function targetChoice(team, { target, user, team: other }, place) {
-  const label = t("Step {number}", { number: place + 1 });
+/** @param {OnCallTeam} team @param {EscalationStep} step @param {number} index */
+function targetChoice(team, { target, user, team: other }, index) {
+  const label = t("Step {number}", { number: index + 1 });
   /** @type {Record<string, string>} */
   const names = {
     on_call: t("whoever is on call"),
@@ -45,7 +45,7 @@ function targetChoice(team, { target, user, team: other }, place) {
       team,
       (policy) => ({
         ...policy,
-        steps: policy.steps.map((step, at) => at === place ? { after_s: step.after_s, target, ...whom } : step),
+        steps: policy.steps.map((step, at) => at === index ? { after_s: step.after_s, target, ...whom } : step),
       }),
     );
 
@@ -66,7 +66,7 @@ function targetChoice(team, { target, user, team: other }, place) {
         { label: t("one person…"), run: () => openSearch(anchor, personSearch(team), (user) => set("user", { user })) },
         "-",
         team.policy.steps.length > 1 &&
-        { label: t("Remove this step"), danger: true, run: () => save(team, (policy) => withoutStep(policy, place)) },
+        { label: t("Remove this step"), danger: true, run: () => save(team, (policy) => withoutStep(policy, index)) },
       ],
     });
   return choiceButton(
@@ -76,16 +76,16 @@ function targetChoice(team, { target, user, team: other }, place) {
   );
 }
 
-/** @param {OnCallTeam} team @param {EscalationStep} step @param {number} place */
-function stepLine(team, step, place) {
+/** @param {OnCallTeam} team @param {EscalationStep} step @param {number} index */
+function stepLine(team, step, index) {
   const people = peopleOf(team, step);
-  const whom = targetChoice(team, step, place);
+  const whom = targetChoice(team, step, index);
   return h(
     "li",
     { class: "on-call-sentence", "data-testid": "step" },
-    h("span", { class: "on-call-number", "aria-hidden": true }, place + 1),
-    place
-      ? rich("After {time} ring {whom}", { time: delayChoice(team, place), whom })
+    h("span", { class: "on-call-number", "aria-hidden": true }, index + 1),
+    index
+      ? rich("After {time} ring {whom}", { time: delayChoice(team, index), whom })
       : rich("At once, ring {whom}", { whom }),
     !["user", "everybody"].includes(step.target) && people.length > 0 &&
       h("span", { class: "meta" }, t("{name}, right now", { name: nameOf(people[0]) })),
@@ -130,7 +130,7 @@ export function Escalation({ team }) {
     h(
       "ol",
       { class: "on-call-policy" },
-      policy.steps.map((step, place) => stepLine(team, step, place)),
+      policy.steps.map((step, index) => stepLine(team, step, index)),
       h(
         "li",
         { class: "on-call-sentence" },

@@ -1,10 +1,10 @@
 // Creates an on-call team in one dialog, with its group and its channel if they are new.
 
 import { channelApi, request } from "../../api/client.js";
-import { browserZone } from "../../lib/days.js";
 import { h } from "../../lib/dom.js";
 import { useRef, useState } from "../../lib/hooks.js";
 import { rich, t } from "../../lib/language.js";
+import { browserZone } from "../../lib/time.js";
 import { isPrivate, labelOf } from "../../store/channels.js";
 import { findGroup, groups, loadGroups } from "../../store/groups.js";
 import { join } from "../../store/joined.js";

@@ -88,10 +88,10 @@ function Select({ chosen, select, options }) {
 
 export const loadingNote = () => h(Loading, {});
 
-/** Reads one answer, and keeps it during a reload. @template {string} Path @param {KnownPath<"GET", Path>} path */
-export function useAnswer(path) {
+/** Reads one response, and keeps it during a reload. @template {string} Path @param {KnownPath<"GET", Path>} path */
+export function useResponse(path) {
   const list = usePages(path, async (_, signal) => ({ items: [await get(path, { signal })] }));
-  return { answer: list.items.at(0), reload: list.reload, note: h(More, { list }) };
+  return { response: list.items.at(0), reload: list.reload, note: h(More, { list }) };
 }
 
 /** "Mon, March 8, 9:00 AM to Mon, March 15, 9:00 AM", in the browser's time zone. @param {Shift} shift */

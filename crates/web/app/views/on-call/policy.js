@@ -12,22 +12,22 @@ export const timesOf = ({ steps, round_s }) => [...steps.map(({ after_s }) => af
 
 /**
  * The later times stay if they can. Otherwise they keep their distances.
- * @param {EscalationPolicy} policy @param {number} place in `timesOf` @param {number} seconds
+ * @param {EscalationPolicy} policy @param {number} index in `timesOf` @param {number} seconds
  */
-export function withDelay(policy, place, seconds) {
+export function withDelay(policy, index, seconds) {
   const old = timesOf(policy);
-  const push = seconds >= old[place + 1] ? seconds - old[place] : 0;
-  const times = old.map((time, at) => at < place ? time : at === place ? seconds : time + push);
+  const push = seconds >= old[index + 1] ? seconds - old[index] : 0;
+  const times = old.map((time, at) => at < index ? time : at === index ? seconds : time + push);
   const steps = policy.steps.map((step, at) => ({ ...step, after_s: times[at] }));
   return { ...policy, steps, round_s: times[steps.length] };
 }
 
-/** @param {EscalationPolicy} policy @param {number} place in `timesOf`, from 1 */
-export function delaysFor(policy, place) {
+/** @param {EscalationPolicy} policy @param {number} index in `timesOf`, from 1 */
+export function delaysFor(policy, index) {
   const times = timesOf(policy);
   const fits = (/** @type {number} */ seconds) =>
-    seconds > times[place - 1] && withDelay(policy, place, seconds).round_s <= ROUND_S_MAX;
-  return [...new Set([...DELAYS_S, times[place]])].filter(fits).sort((a, b) => a - b);
+    seconds > times[index - 1] && withDelay(policy, index, seconds).round_s <= ROUND_S_MAX;
+  return [...new Set([...DELAYS_S, times[index]])].filter(fits).sort((a, b) => a - b);
 }
 
 /** @param {EscalationPolicy} policy */
@@ -43,10 +43,10 @@ export function withStep(policy) {
   };
 }
 
-/** @param {EscalationPolicy} policy @param {number} place */
-export const withoutStep = (policy, place) => ({
+/** @param {EscalationPolicy} policy @param {number} index */
+export const withoutStep = (policy, index) => ({
   ...policy,
-  steps: policy.steps.toSpliced(place, 1).map((step, at) => at ? step : { ...step, after_s: 0 }),
+  steps: policy.steps.toSpliced(index, 1).map((step, at) => at ? step : { ...step, after_s: 0 }),
 });
 
 /** @param {EscalationPolicy} policy @param {number} count Infinity repeats it until somebody answers */

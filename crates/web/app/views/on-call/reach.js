@@ -19,7 +19,7 @@ import { attempt } from "../ui/toast.js";
 import { useWatch } from "../ui/watch.js";
 import { DeviceKinds } from "./add-device.js";
 import { DeviceRow, wayRow } from "./devices.js";
-import { button, useAnswer, verdict } from "./parts.js";
+import { button, useResponse, verdict } from "./parts.js";
 import { isTestRinging, secondsToAnswer, TEST_API } from "./testing.js";
 /** @import { RingSetup } from "../../api/types.js" */
 
@@ -116,7 +116,7 @@ function CalendarLink() {
 }
 
 export function Reach() {
-  const { answer: setup, reload, note } = useAnswer(SETUP_API);
+  const { response: setup, reload, note } = useResponse(SETUP_API);
   useWatch(({ type }) => type === "rings_changed", reload, { onFocus: true });
   if (!setup) return note;
 

@@ -20,12 +20,12 @@ function turnAt(rotation, now) {
 }
 
 /**
- * Gives the present turn to the person at `place`. The weekday stays.
- * @param {Rotation} rotation @param {number} place @param {number} now
+ * Gives the present turn to the person at `index`. The weekday stays.
+ * @param {Rotation} rotation @param {number} index @param {number} now
  */
-export const withTurn = (rotation, place, now) => ({
+export const withTurn = (rotation, index, now) => ({
   ...rotation,
-  starts_on: addDays(rotation.starts_on, (turnAt(rotation, now) - place) * daysOf(rotation)),
+  starts_on: addDays(rotation.starts_on, (turnAt(rotation, now) - index) * daysOf(rotation)),
 });
 
 /**
@@ -34,11 +34,11 @@ export const withTurn = (rotation, place, now) => ({
  */
 export function changedRotation(old, change, now) {
   const next = { ...old, ...change };
-  const place = modulo(turnAt(old, now), old.people.length || 1);
+  const index = modulo(turnAt(old, now), old.people.length || 1);
   // A person can have several places.
-  if (next.people[place] === old.people[place]) return withTurn(next, place, now);
+  if (next.people[index] === old.people[index]) return withTurn(next, index, now);
 
-  const heir = [...old.people.slice(place), ...old.people].find((user) => next.people.includes(user));
+  const heir = [...old.people.slice(index), ...old.people].find((user) => next.people.includes(user));
   return withTurn(next, heir ? next.people.indexOf(heir) : 0, now);
 }
 

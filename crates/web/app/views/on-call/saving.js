@@ -5,7 +5,7 @@ import { t } from "../../lib/language.js";
 import { Table } from "../../lib/signal.js";
 import { findTeam, learnTeam } from "../../store/on-call.js";
 import { me } from "../../store/session.js";
-import { inTurn } from "../ui/saving.js";
+import { serialized } from "../ui/saving.js";
 import { attempt, toast } from "../ui/toast.js";
 import { coverOf } from "./shifts.js";
 /** @import { OnCallTeam, Shift, ShiftOverride } from "../../api/types.js" */
@@ -23,7 +23,7 @@ export const teamApi = ({ team }) => /** @type {const} */ (`/v1/on-call/teams/${
 export function saveTeam(team, change) {
   const send = async () => learnTeam(await request("PATCH", teamApi(team), change(findTeam(team.team) ?? team)));
   saveStates.set(team.team, "saving");
-  inTurn(async () => {
+  serialized(async () => {
     saveStates.set(team.team, "saving");
     saveStates.set(team.team, await attempt(send()) ? "saved" : "failed");
   });

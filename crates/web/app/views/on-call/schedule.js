@@ -1,10 +1,10 @@
 // The section of a team's schedule: its people in their order, and the time of the handover.
 
-import { browserZone, startOf } from "../../lib/days.js";
+import { startOf } from "../../lib/days.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { locale, rich, t } from "../../lib/language.js";
-import { showClock } from "../../lib/time.js";
+import { browserZone, showClock } from "../../lib/time.js";
 import { nameOf } from "../../store/people.js";
 import { fold } from "../../text/found.js";
 import { firstName } from "../call/words.js";
@@ -34,18 +34,18 @@ function matchZones(typed) {
   return Promise.resolve(matches.filter(({ content }) => fold(content).includes(fold(showZone(typed)))));
 }
 
-/** @param {OnCallTeam} team @param {string} user @param {number} place @returns {Item[]} */
-function personActions(team, user, place) {
+/** @param {OnCallTeam} team @param {string} user @param {number} index @returns {Item[]} */
+function personActions(team, user, index) {
   const count = team.rotation.people.length;
   /** @param {(others: string[]) => string[]} arrange */
   const reorder = (arrange) =>
-    save(team, ({ people }) => people[place] === user ? { people: arrange(people.toSpliced(place, 1)) } : {});
-  const move = (/** @type {number} */ by) => reorder((others) => others.toSpliced(place + by, 0, user));
-  const begin = () => saveTeam(team, ({ rotation }) => ({ rotation: withTurn(rotation, place, Date.now()) }));
+    save(team, ({ people }) => people[index] === user ? { people: arrange(people.toSpliced(index, 1)) } : {});
+  const move = (/** @type {number} */ by) => reorder((others) => others.toSpliced(index + by, 0, user));
+  const begin = () => saveTeam(team, ({ rotation }) => ({ rotation: withTurn(rotation, index, Date.now()) }));
   return [
     { label: t("Start their turn now"), icon: "ring", run: begin },
-    place > 0 && { label: t("Move earlier"), icon: "back", run: () => move(-1) },
-    place < count - 1 && { label: t("Move later"), icon: "forward", run: () => move(1) },
+    index > 0 && { label: t("Move earlier"), icon: "back", run: () => move(-1) },
+    index < count - 1 && { label: t("Move later"), icon: "forward", run: () => move(1) },
     "-",
     count > 1 && { label: t("Remove"), icon: "delete", danger: true, run: () => reorder((others) => others) },
   ];
@@ -54,16 +54,16 @@ function personActions(team, user, place) {
 /** @param {OnCallTeam} team */
 function order(team) {
   const { people } = team.rotation;
-  /** @param {string} user @param {number} place */
-  const entry = (user, place) => {
+  /** @param {string} user @param {number} index */
+  const entry = (user, index) => {
     const open = (/** @type {HTMLElement} */ anchor) =>
-      openMenu(anchor, { label: nameOf(user), items: personActions(team, user, place) });
+      openMenu(anchor, { label: nameOf(user), items: personActions(team, user, index) });
     const isUnique = people.every((other) => other === user || firstName(other) !== firstName(user));
     const shown = personValue(user, isUnique ? firstName(user) : nameOf(user));
     const token = team.may_edit
       ? button(shown, open, { class: "on-call-value", "aria-haspopup": "menu" })
       : h("span", { class: "on-call-value" }, shown);
-    return h("li", { key: user }, place > 0 && icon("forward"), token);
+    return h("li", { key: user }, index > 0 && icon("forward"), token);
   };
   const add = (/** @type {HTMLElement} */ anchor) =>
     openSearch(

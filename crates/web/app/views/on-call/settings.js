@@ -11,7 +11,7 @@ import { Field, Form, Secret } from "../ui/form.js";
 import { thenReload } from "../ui/saving.js";
 import { Setting } from "../ui/setting.js";
 import { attempt, toast } from "../ui/toast.js";
-import { button, mayRemove, said, useAnswer } from "./parts.js";
+import { button, mayRemove, said, useResponse } from "./parts.js";
 import { Teams } from "./teams.js";
 /** @import { Child, Props } from "../../lib/dom.js" */
 
@@ -69,16 +69,16 @@ const serversForm = (servers, save) =>
   });
 
 function Services() {
-  const { answer, reload, note } = useAnswer(SETTINGS_API);
+  const { response, reload, note } = useResponse(SETTINGS_API);
   const [secret, setSecret] = useState("");
-  if (!answer) return note;
+  if (!response) return note;
 
   /** @type {Save} */
   const save = async (change) => {
     const { webhook_secret } = await thenReload(request("PATCH", SETTINGS_API, change), reload);
     if ("webhook_url" in change) setSecret(webhook_secret ?? "");
   };
-  const { monthly_test, pushover, webhook, webhook_counts, ntfy_servers } = answer;
+  const { monthly_test, pushover, webhook, webhook_counts, ntfy_servers } = response;
   return h(
     "div",
     { class: "on-call-services" },

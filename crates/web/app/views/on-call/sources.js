@@ -10,7 +10,7 @@ import { confirmed } from "../ui/dialog.js";
 import { chosenMark } from "../ui/menu.js";
 import { attempt } from "../ui/toast.js";
 import { useWatch } from "../ui/watch.js";
-import { actionsButton, addButton, mayRemove, said, teamSection, useAnswer } from "./parts.js";
+import { actionsButton, addButton, mayRemove, said, teamSection, useResponse } from "./parts.js";
 import { teamApi } from "./saving.js";
 import { openSourceForm, showInstructions, showPeriod, SOURCE_KINDS } from "./source-dialogs.js";
 /** @import { SourcesPath } from "./source-dialogs.js" */
@@ -123,13 +123,13 @@ const SECTIONS = [
 export function Sources({ team }) {
   const path = /** @type {const} */ (`${teamApi(team)}/sources`);
   const mayEdit = team.may_edit;
-  const { answer, reload, note } = useAnswer(path);
+  const { response, reload, note } = useResponse(path);
   // A source's request causes no event, and the person who connects it waits for the first one.
   useWatch(({ type }) => type === "on_call_changed", reload, { onFocus: true, polls: mayEdit });
-  if (!answer) return note;
+  if (!response) return note;
 
   return SECTIONS.map(({ isHeartbeat, title, text, add, none }) => {
-    const sources = answer.sources.filter(({ kind }) => (kind === "heartbeat") === isHeartbeat);
+    const sources = response.sources.filter(({ kind }) => (kind === "heartbeat") === isHeartbeat);
     const rows = sources.map((source) => h(Row, { key: source.id, source, path, mayEdit, reload }));
     const action = mayEdit && addButton(add, () => openSourceForm({ path, title: add, isHeartbeat }, reload));
     return teamSection(

@@ -103,10 +103,10 @@ function block(team, shift) {
   );
 }
 
-/** @param {OnCallTeam} team @param {string} day @param {number} place */
-function dayLabel({ gaps, days }, day, place) {
+/** @param {OnCallTeam} team @param {string} day @param {number} index */
+function dayLabel({ gaps, days }, day, index) {
   const isToday = isSameDay(day, Date.now());
-  const hasGap = gaps.some((gap) => widthOf(gap, days.slice(place, place + 2)) > 0);
+  const hasGap = gaps.some((gap) => widthOf(gap, days.slice(index, index + 2)) > 0);
   const text = isToday ? t("Today") : DAY.format(new Date(day));
   return h("time", { class: "cut", "data-tone": isToday ? "good" : hasGap ? "warn" : null }, text);
 }

@@ -1,9 +1,10 @@
 // The dialogs that give shifts to other people: a swap, and an override.
 
-import { browserZone, dayOf } from "../../lib/days.js";
+import { dayOf } from "../../lib/days.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { rich, t } from "../../lib/language.js";
+import { browserZone } from "../../lib/time.js";
 import { nameOf } from "../../store/people.js";
 import { me } from "../../store/session.js";
 import { openDialog } from "../ui/dialog.js";

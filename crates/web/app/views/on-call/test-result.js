@@ -14,7 +14,7 @@ import { attempt } from "../ui/toast.js";
 import { useWatch } from "../ui/watch.js";
 import { personValue } from "./choose.js";
 import { remindOfDevice } from "./notices.js";
-import { button, said, useAnswer, verdict } from "./parts.js";
+import { button, said, useResponse, verdict } from "./parts.js";
 import { isOver } from "./shifts.js";
 import { isTestRinging, openTest, ringAgain, secondsToAnswer, TEST_API, TEST_S, testableTeams } from "./testing.js";
 /** @import { AlertTestAnswer, OnCallTeam } from "../../api/types.js" */
@@ -123,11 +123,11 @@ function figures(people) {
 }
 
 export function TestResult() {
-  const { answer, reload, note } = useAnswer(TEST_API);
+  const { response, reload, note } = useResponse(TEST_API);
   useWatch(({ type }) => type === "rings_changed", reload, { polls: true });
-  if (!answer) return note;
+  if (!response) return note;
 
-  const { at, by, people } = answer;
+  const { at, by, people } = response;
   const send = (isAdmin() || testableTeams().length > 0) &&
     button([icon("ring"), at ? t("Send a new test…") : t("Send a test alert")], () => openTest().closed.then(reload));
   if (!at) {

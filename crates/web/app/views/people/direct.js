@@ -16,7 +16,7 @@ import { attempt } from "../ui/toast.js";
 /** @param {string[]} handles */
 const open = async (handles) => go(channelPath(await openConversation(handles)));
 
-/** A toast tells of a refusal. @param {string[]} handles */
+/** A toast reports a refusal. @param {string[]} handles */
 export const openDirect = (handles) => attempt(open(handles));
 
 /**

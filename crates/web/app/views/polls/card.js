@@ -21,7 +21,7 @@ import { showVoters } from "./voters.js";
 
 /** @typedef {{ message: Message, poll: Poll, own: number[] | undefined, isOpen: boolean, name: string }} Shown */
 
-/** No event tells of a vote on another device, so the focus reads it again. @param {string} id @param {Poll} poll */
+/** No event reports a vote on another device, so the focus reads it again. @param {string} id @param {Poll} poll */
 function useOwnVote(id, poll) {
   const isNeeded = !namesAll(poll);
   useEffect(() => {
@@ -54,18 +54,18 @@ function moveFocus(event) {
   all.at((all.indexOf(control) + step) % all.length)?.focus();
 }
 
-/** @param {Shown} shown @param {number} place */
-function control({ message, poll, own, name }, place) {
-  const checked = Boolean(own?.includes(place));
-  const others = poll.multiple && own ? own.filter((other) => other !== place) : [];
+/** @param {Shown} shown @param {number} index */
+function control({ message, poll, own, name }, index) {
+  const checked = Boolean(own?.includes(index));
+  const others = poll.multiple && own ? own.filter((other) => other !== index) : [];
   return h("input", {
     type: poll.multiple ? "checkbox" : "radio",
     name,
     checked,
-    // A vote replaces all choices, also those that the page does not know yet.
+    // A vote replaces all choices, also those that the web app does not know yet.
     disabled: poll.multiple && !own,
     onKeyDown: moveFocus,
-    onChange: () => vote(message.id, checked ? others : [...others, place]),
+    onChange: () => vote(message.id, checked ? others : [...others, index]),
   });
 }
 
@@ -75,11 +75,11 @@ function faces(users) {
   return h("span", { class: "faces", title: enumerated(users.map(nameOf)) }, avatars);
 }
 
-/** @param {Shown} shown @param {number} place */
-function option(shown, place) {
+/** @param {Shown} shown @param {number} index */
+function option(shown, index) {
   const { poll, own, isOpen } = shown;
-  const { text, count, users } = poll.options[place];
-  const isOwn = Boolean(own?.includes(place));
+  const { text, count, users } = poll.options[index];
+  const isOwn = Boolean(own?.includes(index));
   const hasWon = poll.closed_at && count > 0 && poll.options.every((other) => other.count <= count);
 
   return h(
@@ -90,7 +90,7 @@ function option(shown, place) {
       "data-testid": "poll-option",
       "data-own": isOwn,
     },
-    isOpen && control(shown, place),
+    isOpen && control(shown, index),
     h(
       "span",
       { class: "grow" },
@@ -147,7 +147,7 @@ export function Card({ message, poll, question }) {
       h("div", { id: name, class: "grow" }, question),
       poll.closed_at && h("span", { class: "tag" }, icon("lock"), t("Closed|poll")),
     ),
-    poll.options.map((_, place) => option(shown, place)),
+    poll.options.map((_, index) => option(shown, index)),
     footer(shown),
   );
 }

@@ -21,8 +21,8 @@ function Voters({ id, poll }) {
     return { items: voters, next };
   });
 
-  const groups = poll.options.map(({ text }, place) => {
-    const rows = list.items.filter(({ options }) => options.includes(place)).map(row);
+  const groups = poll.options.map(({ text }, index) => {
+    const rows = list.items.filter(({ options }) => options.includes(index)).map(row);
     return rows.length > 0 &&
       h("div", { class: "poll-voters" }, h("h3", { class: "label" }, text), h("ul", null, rows));
   });

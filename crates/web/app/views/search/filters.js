@@ -31,7 +31,7 @@ const FLAGS = [
   { flag: "to:me", sign: "at", label: t("To me"), needsAccount: true },
 ];
 
-/** An open cluster has authors without an account. @param {string} typed @param {AbortSignal} signal */
+/** A cluster without accounts has authors without an account. @param {string} typed @param {AbortSignal} signal */
 async function matchAuthors(typed, signal) {
   const matches = await matchPeople(typed, signal);
   const isOffered = !isShared() && /^\S+$/.test(typed) && !matches.some(({ value }) => value === typed);

@@ -25,7 +25,7 @@ import { codeExcerpt, excerpt, isLong, partsAround, readable } from "./excerpt.j
 /** @import { Message } from "../../store/messages.js" */
 
 const PAGE = 20;
-/** So many short answers in a row take about half a second. The hits so far are then shown. */
+/** So many short responses in a row take about half a second. The hits so far are then shown. */
 const READS_MAX = 4;
 const TITLE_MAX = 40;
 

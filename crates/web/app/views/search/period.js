@@ -3,7 +3,7 @@
 import { addDays, dayOf, parseDay, startOf, today } from "../../lib/days.js";
 import { locale, t } from "../../lib/language.js";
 import { fold } from "../../text/found.js";
-import { piecesOf, valuesOf, withFilters } from "./query.js";
+import { tokensOf, valuesOf, withFilters } from "./query.js";
 
 /** By the number of days, with today. */
 export const RECENT = new Map([
@@ -38,9 +38,9 @@ export function daysDuring(typed) {
 
 /** Writes each `during:` as days, because the gateway knows only the English months. @param {string} query */
 export const withPlainDays = (query) =>
-  piecesOf(query).map((piece) => {
-    const [days] = valuesOf(piece, "during").map(daysDuring);
-    return days ? withPeriod("", days[0], days[1]) : piece;
+  tokensOf(query).map((token) => {
+    const [days] = valuesOf(token, "during").map(daysDuring);
+    return days ? withPeriod("", days[0], days[1]) : token;
   }).join(" ");
 
 /** @param {string} query */

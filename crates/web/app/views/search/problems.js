@@ -3,14 +3,14 @@
 import { parseDay } from "../../lib/days.js";
 import { t } from "../../lib/language.js";
 import { daysDuring, withPlainDays } from "./period.js";
-import { hasFlag, hasMisplacedOr, isFilter, piecesOf, piecesWithoutOr, valuesOf } from "./query.js";
+import { hasFlag, hasMisplacedOr, isFilter, tokensOf, tokensWithoutOr, valuesOf } from "./query.js";
 
 /** As in `crates/parse/src/search_terms.rs`. */
 const TERMS_MAX = 20;
 const DAY = /^(?:before|after|on):/i;
 
 /** @param {string} filter one piece of the search @param {boolean} hasAccount */
-function problemOfPiece(filter, hasAccount) {
+function problemOfToken(filter, hasAccount) {
   if (filter.startsWith("-") && isFilter(filter.slice(1))) {
     return t("A minus can leave out only words. Remove it from {filter}.", { filter });
   }
@@ -36,10 +36,10 @@ export function problemOf(query, hasAccount) {
     return t("A search can name only one conversation. Remove the other in: filters.");
   }
   if (hasMisplacedOr(query)) return t("OR can only stand between two words or phrases.");
-  if (piecesWithoutOr(withPlainDays(query)).filter((piece) => !DAY.test(piece)).length > TERMS_MAX) {
+  if (tokensWithoutOr(withPlainDays(query)).filter((token) => !DAY.test(token)).length > TERMS_MAX) {
     return t("The search has too many words. Leave some out.");
   }
-  return piecesOf(query).map((piece) => problemOfPiece(piece, hasAccount)).find(Boolean) || "";
+  return tokensOf(query).map((token) => problemOfToken(token, hasAccount)).find(Boolean) || "";
 }
 
 /** For a search that the gateway has refused, although `problemOf` finds nothing. @param {string} query */

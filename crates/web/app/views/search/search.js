@@ -1,13 +1,13 @@
 // The search in all messages. The address holds its words and filters, so a reload and Back keep them.
 
 import { withQuery } from "../../api/client.js";
-import { browserZone } from "../../lib/days.js";
 import { isPhone } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useMemo, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { plural, t } from "../../lib/language.js";
 import { isOffline } from "../../lib/network.js";
+import { browserZone } from "../../lib/time.js";
 import { replace } from "../../store/router.js";
 import { isShared } from "../../store/session.js";
 import { useFocus } from "../ui/focus.js";

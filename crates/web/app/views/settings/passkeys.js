@@ -17,20 +17,20 @@ import { Field, Form } from "../ui/form.js";
 import { Loading, useLoad } from "../ui/loading.js";
 import { FactRow } from "../ui/setting.js";
 import { errorOf, isDone, toast } from "../ui/toast.js";
-/** @import { Answer } from "../../api/client.js" */
+/** @import { ApiResponse } from "../../api/client.js" */
 /** @import { Passkey, PasskeyList } from "../../api/types.js" */
 
 const PATH = "/v1/me/passkeys";
 
-/** It throws a plain error, for which the form does not blame the name. @param {Promise<Answer>} asked */
+/** It throws a plain error, for which the form does not blame the name. @param {Promise<ApiResponse>} asked */
 async function accepted(asked) {
-  const answer = await asked.catch(() => null);
-  if (answer?.status !== 200) throw new Error(errorOf(answer));
-  return answer.body;
+  const response = await asked.catch(() => null);
+  if (response?.status !== 200) throw new Error(errorOf(response));
+  return response.body;
 }
 
 /**
- * The list is also read after a failure, because only the answer may be lost.
+ * The list is also read after a failure, because only the response may be lost.
  * @param {{ title: string, action: string, value: string }} words
  * @param {(name: string) => Promise<unknown>} save @param {() => void} reload
  */
@@ -63,9 +63,9 @@ async function remove({ id, name }, reload) {
   const text = t("It no longer signs you in.");
   if (!await confirmed({ title: t("Remove {name}?", { name }), text, action: t("Remove"), danger: true })) return;
 
-  const answer = await askWithPassword("POST", `${PATH}/${id}/remove`, {}).catch(() => null);
+  const response = await askWithPassword("POST", `${PATH}/${id}/remove`, {}).catch(() => null);
   reload();
-  if (answer?.body.code !== "cancelled" && isDone(answer)) {
+  if (response?.body.code !== "cancelled" && isDone(response)) {
     toast(t("The passkey is removed. Delete it on its device, too."));
     await offerToRevoke({ withPasskeys: false }); // Its device may still be signed in.
   }

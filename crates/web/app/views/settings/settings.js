@@ -1,10 +1,10 @@
 // The settings: the user's profile and account, and the choices of this browser.
 
 import { request } from "../../api/client.js";
-import { browserZone } from "../../lib/days.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { rich, t } from "../../lib/language.js";
+import { browserZone } from "../../lib/time.js";
 import { learnPerson, person } from "../../store/people.js";
 import { clock, enterKey, plainField, theme } from "../../store/preferences.js";
 import { hasOnCall, me, session } from "../../store/session.js";
@@ -32,11 +32,11 @@ async function savePicture(picture) {
     return;
   }
 
-  const answer =
+  const response =
     await (picture
       ? request("PUT", "/v1/me/picture", picture)
       : request("DELETE", `/v1/users/${encodeURIComponent(me())}/picture`));
-  learnPerson({ handle: me(), picture: answer.picture });
+  learnPerson({ handle: me(), picture: response.picture });
 }
 
 /** @param {"display_name" | "title"} field @param {string} text */

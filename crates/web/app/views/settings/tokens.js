@@ -34,7 +34,7 @@ async function revoke(token) {
 
 /** @param {Token} token @param {() => void} reload */
 function row(token, reload) {
-  // The cluster notes the last use to about an hour, so the page shows only its day.
+  // The cluster notes the last use to about an hour, so the web app shows only its day.
   const facts = [
     token.scope !== "all" && SCOPES.find(({ value }) => value === token.scope)?.label,
     t("Since {date}", { date: showDate(token.created_at) }),
@@ -82,11 +82,11 @@ export function Tokens() {
     list.reload();
   };
   const send = async (/** @type {Record<string, string>} */ body, /** @type {HTMLFormElement} */ form) => {
-    const answer = await askWithPassword("POST", "/v1/tokens", body).catch(() => null);
-    if (answer?.status !== 201) return answer;
+    const response = await askWithPassword("POST", "/v1/tokens", body).catch(() => null);
+    if (response?.status !== 201) return response;
     form.reset();
     list.reload();
-    showToken(answer.body.token, body.scope);
+    showToken(response.body.token, body.scope);
   };
   return [
     list.items.length > 0 && h("ul", { class: "rows box" }, list.items.map((token) => row(token, list.reload))),

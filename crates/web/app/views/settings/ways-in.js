@@ -14,7 +14,7 @@ import { Check, Form } from "../ui/form.js";
 import { Loading, useLoad } from "../ui/loading.js";
 import { FactRow } from "../ui/setting.js";
 import { isDone } from "../ui/toast.js";
-/** @import { Answer } from "../../api/client.js" */
+/** @import { ApiResponse } from "../../api/client.js" */
 /** @import { OwnSignIn, RingSetup } from "../../api/types.js" */
 
 function setUp() {
@@ -29,9 +29,9 @@ async function renew() {
   const text = t("Your present codes stop working at once.");
   if (!await confirmed({ title: t("Replace your recovery codes?"), text, action: t("Replace"), danger: true })) return;
 
-  const answer = await askWithPassword("POST", "/v1/me/recovery-codes", {});
-  await showRecoveryCodes(answer);
-  return answer;
+  const response = await askWithPassword("POST", "/v1/me/recovery-codes", {});
+  await showRecoveryCodes(response);
+  return response;
 }
 
 async function turnOff() {
@@ -89,11 +89,11 @@ function passwordRow() {
 export function WaysIn() {
   const loaded = useLoad("", () => /** @type {Promise<OwnSignIn>} */ (get("/v1/me/sign-in")));
   const own = loaded.value;
-  /** @param {string} label @param {() => Promise<Answer | null | undefined>} act */
+  /** @param {string} label @param {() => Promise<ApiResponse | null | undefined>} act */
   const button = (label, act) => {
     const onClick = async () => {
-      const answer = await act().catch(() => null);
-      if (answer !== undefined && answer?.body.code !== "cancelled") isDone(answer);
+      const response = await act().catch(() => null);
+      if (response !== undefined && response?.body.code !== "cancelled") isDone(response);
       loaded.reload();
     };
     return h("button", { type: "button", class: "button s", onClick }, label);

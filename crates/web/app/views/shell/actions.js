@@ -1,4 +1,4 @@
-// The actions that lead through the page, or change the account. `composer/actions.js` describes the list.
+// The actions that lead through the web app, or change the account. `composer/actions.js` describes the list.
 
 import { withQuery } from "../../api/client.js";
 import { t } from "../../lib/language.js";

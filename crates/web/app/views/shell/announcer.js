@@ -25,14 +25,14 @@ import { newText } from "../ui/back.js";
 const PAUSE_MS = 2_000;
 const RECENT_MAX = 20;
 
-/** Collects news, and says one sentence in each pause at most. @template {{ id: string }} T */
+/** Collects new items, and says one sentence in each pause at most. @template {{ id: string }} T */
 class Digest {
   /** @type {T[]} */
   #unheard = [];
   #timer = 0;
   #sentenceOf;
 
-  /** @param {(news: T[]) => string | Promise<string>} sentenceOf */
+  /** @param {(unread: T[]) => string | Promise<string>} sentenceOf */
   constructor(sentenceOf) {
     this.#sentenceOf = sentenceOf;
   }
@@ -49,9 +49,9 @@ class Digest {
   }
 
   async #speak() {
-    const news = this.#unheard.splice(0);
+    const unread = this.#unheard.splice(0);
     this.#timer = 0;
-    if (news.length) announce(await this.#sentenceOf(news));
+    if (unread.length) announce(await this.#sentenceOf(unread));
   }
 }
 
@@ -102,7 +102,7 @@ function hear(event) {
   if (isOnScreen(message)) return onScreen.add(message);
 
   if (mayBeForMe(message, event)) recent = [...recent, message].slice(-RECENT_MAX);
-  // An open cluster has no inbox.
+  // A cluster without accounts has no inbox.
   if (!summary.peek() && isJoined(message.channel) && mentionsMe(message)) {
     elsewhere.add({ id: message.id, reason: "mention" });
   }
@@ -113,14 +113,14 @@ function hearEphemeral() {
   if (message && message.channel === openChannel()) onScreen.add(message);
 }
 
-/** An item is news only once, also if Undo brings it back. Returns the function that ends it. */
+/** An item is announced only once, also if Undo brings it back. Returns the function that ends it. */
 function watchInbox() {
   /** @type {Set<string>} */
   const known = new Set();
   /** The newest item at the start. Older ones move up into the summary as others are done. @type {string | undefined} */
   let newest;
   const keyOf = (/** @type {NewItem} */ { id, reason }) => `${id} ${reason}`;
-  const isNews = (/** @type {NewItem} */ item) =>
+  const isUnannounced = (/** @type {NewItem} */ item) =>
     newest !== undefined && !known.has(keyOf(item)) &&
     (isReminder(item) || item.edited || (item.id > newest && !isOnScreen(item)));
 
@@ -128,7 +128,7 @@ function watchInbox() {
     const items = summary.value?.items;
     if (!items) return;
 
-    if (!isQuiet(session.peek())) inboxItems.value.filter(isNews).forEach((item) => elsewhere.add(item));
+    if (!isQuiet(session.peek())) inboxItems.value.filter(isUnannounced).forEach((item) => elsewhere.add(item));
     for (const item of items) known.add(keyOf(item));
     newest ??= items.map(({ id }) => id).sort().at(-1) ?? "";
   });

@@ -24,10 +24,10 @@ import { UnsentBar } from "./unsent.js";
 /** Without a mouse, the sidebar stands between the start of the page and its content. @param {Event} event */
 function skip(event) {
   event.preventDefault();
-  const place = [...document.querySelectorAll(".panes > *")].findLast((pane) => pane.getClientRects().length);
-  const target = place?.querySelector("[data-testid=composer]") ?? place;
+  const region = [...document.querySelectorAll(".panes > *")].findLast((pane) => pane.getClientRects().length);
+  const target = region?.querySelector("[data-testid=composer]") ?? region;
   if (!(target instanceof HTMLElement)) return;
-  if (target === place) target.tabIndex = -1;
+  if (target === region) target.tabIndex = -1;
   target.focus();
 }
 

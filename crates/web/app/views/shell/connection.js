@@ -1,4 +1,4 @@
-// The bar that tells of a wait at the start, a lost connection, or a page that needs a reload.
+// The bar that reports a wait at the start, a lost connection, or a page that needs a reload.
 
 import { h, memo } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
@@ -16,7 +16,7 @@ const isLocal = (host) => ["localhost", "127.0.0.1", "[::1]"].includes(host);
 
 /** The same path at the other gateways. On one machine, the host stays as it was typed, since cookies belong to it. */
 function otherGateways() {
-  // Behind a proxy, the only gateway has another address than the page.
+  // Behind a proxy, the only gateway has another address than the web app.
   if (gateways.value.length < 2) return null;
 
   const links = gateways.value.flatMap(({ name, url }) => {
@@ -42,14 +42,14 @@ function content() {
     return line("offline", t("The server is not responding."), t("Try now"), connectNow);
   }
 
-  const { state, isTroubled } = connection.value;
+  const { state, isDown } = connection.value;
   if (state === "live" && isPageOld.value) {
     return line("info", t("A new version of Lockstep is available."), t("Reload"), () => location.reload());
   }
   if (state === "live" && isIncomplete.value && !isOffline()) {
     return line("info", t("A part of this page did not load."), t("Reload"), () => location.reload());
   }
-  if (!isTroubled) return null;
+  if (!isDown) return null;
   if (state === "offline") {
     const hints = [
       " ",

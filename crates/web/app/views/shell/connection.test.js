@@ -10,7 +10,7 @@ const { ConnectionBar } = await import("./connection.js");
 
 test("the only gateway is not offered as another one", () => {
   navigator.onLine = true;
-  connection.value = { state: "offline", isTroubled: true };
+  connection.value = { state: "offline", isDown: true };
   const offers = (names) => {
     const root = newRoot();
     gateways.value = names.map((name) => ({ name, url: `https://${name}.example` }));

@@ -9,10 +9,10 @@ import { cluster, connection, seesHealth } from "../../store/connection.js";
 const code = signal(/** @type {{ health: typeof health } | null} */ (null));
 const loadCode = async () => code.value = await import("../machines/attention.js");
 
-/** Without a connection, the page cannot know the cluster's state. Null for members. */
+/** Without a connection, the web app cannot know the cluster's state. Null for members. */
 export function clusterState() {
   if (!seesHealth()) return null;
-  const known = connection.value.isTroubled ? null : cluster.value;
+  const known = connection.value.isDown ? null : cluster.value;
   // The next state tries again.
   if (known && !code.value) loadCode().catch(() => {});
   const { level, words } = known && code.value ? code.value.health(known) : { level: "off", words: t("Connecting …") };

@@ -11,7 +11,7 @@ const LABELS = {
   unread: { above: t("More unread above"), below: t("More unread below") },
 };
 
-/** The nearest row out of sight on one side. A mention goes before other news. @param {Element} list @param {boolean} isBelow */
+/** The nearest row out of sight on one side. A mention goes before other unread messages. @param {Element} list @param {boolean} isBelow */
 function hiddenRow(list, isBelow) {
   const { top, bottom } = list.getBoundingClientRect();
   const rows = [...list.querySelectorAll("a[data-unread=true], a:has(.count)")].filter((row) => {

@@ -1,7 +1,7 @@
 // Keys, clicks and the modals of apps, which work on every screen.
 
 import { loadSheet } from "../../lib/lazy.js";
-import { viewNews } from "../../store/apps.js";
+import { viewUpdate } from "../../store/apps.js";
 import { go } from "../../store/router.js";
 import { me } from "../../store/session.js";
 import { ACTIONS, addActions, isOffered } from "../composer/actions.js";
@@ -37,13 +37,13 @@ export function listenToLinks() {
   });
 }
 
-/** All news wait for the same promise, so they keep their order. */
+/** All updates wait for the same promise, so they keep their order. */
 export function listenToApps() {
   /** @type {Promise<typeof import("../apps/modal.js")> | undefined} */
   let code;
-  viewNews.subscribe(async () => {
-    const news = viewNews.peek();
+  viewUpdate.subscribe(async () => {
+    const update = viewUpdate.peek();
     code ??= loadSheet("views/apps/modal.css").then(() => import("../apps/modal.js"));
-    if (!await attempt(code.then(({ hearView }) => hearView(news)))) code = undefined;
+    if (!await attempt(code.then(({ hearView }) => hearView(update)))) code = undefined;
   });
 }

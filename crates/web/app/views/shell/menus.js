@@ -21,7 +21,7 @@ const pause = () => import("../account/pause.js");
 /** The item's label names the subject already. A translation cannot be cut, so it stays whole. @param {string} words */
 const briefly = (words) => language === "en" ? sentence(words.replace(/^(Cluster|Server) /, "")) : words;
 
-/** The cluster is a page of Admin. An open cluster has no admins, so everybody gets its screen. @returns {Item} */
+/** The cluster is a page of Admin. A cluster without accounts has no admins, so everybody gets its screen. @returns {Item} */
 function managementItem() {
   const state = clusterState();
   if (!state) return null;

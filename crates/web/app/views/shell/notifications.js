@@ -1,4 +1,4 @@
-// Notifications of the browser, while the page is open: one for each new item of the inbox.
+// Notifications of the browser, while the web app is open: one for each new item of the inbox.
 // Pushes take over while it is closed.
 
 import { loadEmoji } from "../../emoji/emoji.js";

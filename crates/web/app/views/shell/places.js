@@ -77,7 +77,7 @@ const someone = ({ handle, display_name, ...user }) => ({
   begin: () => openConversation([handle]),
 });
 
-/** They match before the server has answered, and offline. */
+/** They match before the server has responded, and offline. */
 const knownPeople = () =>
   people.values().filter((one) => isShared() && one.slack_id && !one.disabled && one.kind !== "bot").map(someone);
 
@@ -152,7 +152,7 @@ export async function askServer(typed, signal) {
   return [...found?.channels.map(({ name }) => conversation(name)) ?? [], ...others?.users.map(someone) ?? []];
 }
 
-/** The best first. Without a text, conversations with news come first. @param {string} typed @param {Place[]} found */
+/** The best first. Without a text, conversations with unread messages come first. @param {string} typed @param {Place[]} found */
 export function placesFor(typed, found) {
   if (!typed) {
     const weight = (/** @type {string} */ key) => (countIn(key) ? 2 : Number(hasUnread(key)));

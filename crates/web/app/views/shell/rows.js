@@ -1,4 +1,4 @@
-// The rows of the sidebar. Each is a component, so news in one conversation touches no other element.
+// The rows of the sidebar. Each is a component, so an update of one conversation touches no other element.
 
 import { isTouch } from "../../lib/device.js";
 import { h, memo } from "../../lib/dom.js";

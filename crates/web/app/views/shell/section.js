@@ -1,4 +1,4 @@
-// One section of the sidebar. Rows never move under the pointer, so news waits while it is at or below the section.
+// One section of the sidebar. Rows never move under the pointer, so updates wait while it is at or below the section.
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
@@ -20,15 +20,15 @@ const choices = computed(() => [layout.value, showsOnlyUnread.value]);
 
 /** The user's own changes of the layout show at once. @param {string[]} wanted @param {string[]} all @param {number} place */
 function useKeys(wanted, all, place) {
-  const aimedPlace = Number(aimedIn("[data-section]")?.getAttribute("data-place") ?? -1);
+  const aimedIndex = Number(aimedIn("[data-section]")?.getAttribute("data-place") ?? -1);
   // A row of a folded section stays after it was read. A new row would move the sections below.
   const hold = (/** @type {string[]} */ shown) => [
-    ...new Set([...withoutNew(shown, all), ...place === aimedPlace ? wanted : []]),
+    ...new Set([...withoutNew(shown, all), ...place === aimedIndex ? wanted : []]),
   ];
-  return useSteady(wanted, hold, place <= aimedPlace, choices.value);
+  return useSteady(wanted, hold, place <= aimedIndex, choices.value);
 }
 
-/** A folded section still shows the open conversation, and those with news. @param {{ section: Stored & { keys: string[] }, place: number }} props */
+/** A folded section still shows the open conversation, and those with unread messages. @param {{ section: Stored & { keys: string[] }, place: number }} props */
 export function Section({ section, place }) {
   const { id, folded, keys: all } = section;
   const open = openChannel();

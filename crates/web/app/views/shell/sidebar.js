@@ -89,7 +89,7 @@ const FixedRows = () =>
     ]
     : otherScreens().map((props) => h(ScreenRow, props));
 
-const isTroubled = () => /warn|bad/.test(clusterState()?.level ?? "");
+const needsAttention = () => /warn|bad/.test(clusterState()?.level ?? "");
 
 function Me() {
   const name = nameOf(me());
@@ -105,7 +105,7 @@ function Me() {
       { class: "grow" },
       h("b", { class: "cut" }, name !== me() && [h("bdi", null, name), " "], handle),
       duty && h("span", { class: "meta cut" }, duty),
-      (!duty || isTroubled()) && h(
+      (!duty || needsAttention()) && h(
         "span",
         { class: state ? "meta" : "meta cut" },
         state ? [state.dot, state.words] : statusText(person(me()).status ?? t("Set a status")),
@@ -143,7 +143,7 @@ const Team = () =>
       },
       h(Avatar, { handle: me() }),
       // A dot on a picture would be read as presence.
-      isTroubled() && icon("warning", "s"),
+      needsAttention() && icon("warning", "s"),
     ),
   );
 

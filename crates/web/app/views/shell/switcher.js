@@ -2,7 +2,7 @@
 // It is part of the first script, because keys that are typed while it loads would land in the composer.
 //
 // The first Enter chooses. Text behind it becomes a draft of that choice, and is never sent from here.
-// Ctrl+K always begins a new question, so a late answer cannot take text that is meant for somebody else.
+// Ctrl+K always begins a new question, so a late response cannot take text that is meant for somebody else.
 
 import { reasonOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
@@ -114,7 +114,7 @@ function Switcher({ close, label, sign = "", search }) {
     field.current.focus();
     enter(place, field.current, close).catch((error) => setProblem(reasonOf(error))).then(() => setOpening(""));
   };
-  // Enter can come before the answer of the server, which may have a better place.
+  // Enter can come before the response of the server, which may have a better place.
   const isFallback = !search && !chosen && places[0].id === "search";
   const isAwaited = progress === "asked" || (progress === "late" && isFallback);
   const isSure = !isAwaited || chosen !== "" || fitOf(places[0], typed) <= 1;

@@ -1,4 +1,4 @@
-// The bar that tells of failed messages on every screen. Their conversation may be closed, archived or out of reach.
+// The bar that reports failed messages on every screen. Their conversation may be closed, archived or out of reach.
 
 import { h, memo } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";

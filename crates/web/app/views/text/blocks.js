@@ -55,7 +55,7 @@ function lists(items, options, depth) {
  * @param {Options} options
  */
 function paragraph(lines, options) {
-  const content = lines.map(({ spans }, place) => [place > 0 && "\n", drawSpans(spans, options)]);
+  const content = lines.map(({ spans }, index) => [index > 0 && "\n", drawSpans(spans, options)]);
   return h("div", { class: "lines" }, content, !lines[lines.length - 1].spans.length && "\n");
 }
 

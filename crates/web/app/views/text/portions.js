@@ -1,4 +1,4 @@
-// Cuts the parts of a long text into portions, each of which the page can draw within a frame.
+// Cuts the parts of a long text into portions, each of which the web app can draw within a frame.
 
 /** @import { Block, Span } from "../../text/parts.js" */
 
@@ -12,14 +12,14 @@ const LENGTH_MAX = 4000;
 const SPANS_MAX = 300;
 /** A link or a pill takes as long to draw as this many other spans. */
 const CONTROL_WEIGHT = 4;
-/** A letter that runs left to right, behind one that runs right to left. A browser lays each such turn out like a span. */
-const TURN = /[\u0590-\u08ff\ufb1d-\ufefc][^\u0590-\u08ff\ufb1d-\ufefca-z0-9\n]*[a-z0-9]/gi;
-const TURNS_MAX = 50;
+/** A letter that runs left to right, behind one that runs right to left. A browser lays each such change out like a span. */
+const DIRECTION_CHANGE = /[\u0590-\u08ff\ufb1d-\ufefc][^\u0590-\u08ff\ufb1d-\ufefca-z0-9\n]*[a-z0-9]/gi;
+const DIRECTION_CHANGES_MAX = 50;
 /** Even a short code block has a frame and a button. */
-const CODE_SHARE_MIN = 1 / 16;
+const CODE_FRACTION_MIN = 1 / 16;
 
 /** @param {string} text */
-const turnsOf = (text) => /[^\0-\u058f]/.test(text) ? [...text.matchAll(TURN)] : [];
+const directionChangesOf = (text) => /[^\0-\u058f]/.test(text) ? [...text.matchAll(DIRECTION_CHANGE)] : [];
 
 /**
  * An index at or before `max` at which to cut: behind a line or a word if there is one, and never within a character.
@@ -34,7 +34,7 @@ function cutAt(text, max) {
 }
 
 /**
- * A text in pieces of at most `lines` lines, `LENGTH_MAX` characters and `TURNS_MAX` turns.
+ * A text in chunks of at most `lines` lines, `LENGTH_MAX` characters and `DIRECTION_CHANGES_MAX` changes of direction.
  * @param {string} text
  * @param {number} lines
  */
@@ -43,7 +43,7 @@ export function slices(text, lines) {
   for (let rest = text; rest;) {
     const most = rest.slice(0, LENGTH_MAX + 1).split("\n", lines).join("\n").length + 1;
     const fitting = most <= LENGTH_MAX ? most : cutAt(rest, LENGTH_MAX);
-    const end = turnsOf(rest.slice(0, fitting))[TURNS_MAX]?.index ?? fitting;
+    const end = directionChangesOf(rest.slice(0, fitting))[DIRECTION_CHANGES_MAX]?.index ?? fitting;
     all.push(rest.slice(0, end));
     rest = rest.slice(end);
   }
@@ -54,16 +54,20 @@ export function slices(text, lines) {
 export const linesOf = (block) => block.kind === "code" ? block.spans[0].text.split("\n").length : 1;
 
 /**
- * The share of a portion that some spans fill, by their length or by their number.
+ * The fraction of a portion that some spans fill, by their length or by their number.
  * @param {Span[]} spans
  */
-function shareOf(spans) {
-  let share = 0;
+function fractionOf(spans) {
+  let fraction = 0;
   for (const { kind, text, link } of spans) {
     const weight = link || kind === "mention" || kind === "channel" ? CONTROL_WEIGHT : 1;
-    share += Math.max(text.length / LENGTH_MAX, weight / SPANS_MAX, turnsOf(text).length / TURNS_MAX);
+    fraction += Math.max(
+      text.length / LENGTH_MAX,
+      weight / SPANS_MAX,
+      directionChangesOf(text).length / DIRECTION_CHANGES_MAX,
+    );
   }
-  return share;
+  return fraction;
 }
 
 /**
@@ -79,21 +83,21 @@ function* broken(blocks) {
       continue;
     }
     /** @type {Block} */
-    let piece = { ...block, spans: [] };
-    let share = 0;
+    let chunk = { ...block, spans: [] };
+    let fraction = 0;
     for (const span of block.spans) {
-      for (const text of span.text.length > TURNS_MAX ? slices(span.text, 1) : [span.text]) {
+      for (const text of span.text.length > DIRECTION_CHANGES_MAX ? slices(span.text, 1) : [span.text]) {
         const own = text === span.text ? span : { ...span, text };
-        share += shareOf([own]);
-        if (share > 1 && piece.spans.length) {
-          yield piece;
-          piece = { ...block, kind: "line", spans: [] };
-          share = shareOf([own]);
+        fraction += fractionOf([own]);
+        if (fraction > 1 && chunk.spans.length) {
+          yield chunk;
+          chunk = { ...block, kind: "line", spans: [] };
+          fraction = fractionOf([own]);
         }
-        piece.spans.push(own);
+        chunk.spans.push(own);
       }
     }
-    yield piece;
+    yield chunk;
   }
 }
 
@@ -106,18 +110,18 @@ export function portionsOf(blocks, max = Infinity) {
   /** @type {Block[][]} */
   const portions = [[]];
   let lines = 0;
-  let share = 0;
+  let fraction = 0;
   for (const block of broken(blocks)) {
     const isCode = block.kind === "code";
-    const own = Math.max(shareOf(block.spans), isCode ? CODE_SHARE_MIN : 0);
-    if (lines >= LINES_MAX || (lines > 0 && share + (isCode ? CODE_SHARE_MIN : own) > 1)) {
+    const own = Math.max(fractionOf(block.spans), isCode ? CODE_FRACTION_MIN : 0);
+    if (lines >= LINES_MAX || (lines > 0 && fraction + (isCode ? CODE_FRACTION_MIN : own) > 1)) {
       if (portions.length === max) break;
       portions.push([]);
-      lines = share = 0;
+      lines = fraction = 0;
     }
     portions[portions.length - 1].push(block);
     lines += linesOf(block);
-    share += own;
+    fraction += own;
   }
   return portions;
 }

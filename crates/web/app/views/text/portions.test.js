@@ -10,12 +10,12 @@ const spansOf = (blocks) => blocks.flatMap((block) => block.spans);
 const textOf = (blocks) => spansOf(blocks).map((span) => span.text).join("");
 
 test("portions are small, and lose nothing", () => {
-  for (const piece of ["x", "a ", "*a* ", "a\n", "😀", "x😀", "א a ", "- @a\n", "```a```"]) {
-    const blocks = parse(piece.repeat(40_000 / piece.length));
+  for (const chunk of ["x", "a ", "*a* ", "a\n", "😀", "x😀", "א a ", "- @a\n", "```a```"]) {
+    const blocks = parse(chunk.repeat(40_000 / chunk.length));
     const portions = portionsOf(blocks);
     assert.equal(textOf(portions.flat()), textOf(blocks));
     for (const one of portions) {
-      assert.ok(one.length <= 40 && spansOf(one).length <= 300 && textOf(one).length <= 4000, piece);
+      assert.ok(one.length <= 40 && spansOf(one).length <= 300 && textOf(one).length <= 4000, chunk);
       assert.ok(textOf(one).isWellFormed());
     }
   }

@@ -49,9 +49,9 @@ export function marked(texts, words) {
     end += text.length;
     const own = found.filter(([from, to]) => from < end && to > start);
     const cuts = [0, ...own.flat().map((at) => Math.max(at - start, 0))];
-    return cuts.map((cut, place) => {
-      const piece = text.slice(cut, cuts[place + 1]);
-      return place % 2 ? h("mark", null, piece) : piece;
+    return cuts.map((cut, index) => {
+      const piece = text.slice(cut, cuts[index + 1]);
+      return index % 2 ? h("mark", null, piece) : piece;
     });
   });
 }

@@ -90,7 +90,7 @@ export function Text({ text, after, testid = "text", isGrowing = false, words, i
       h(
         OrPlain,
         { key: isGrowing ? "" : text, text },
-        shown.map((blocks, place) => h(Portion, { blocks, isLater: place > 0, isFolded, words, inert, author })),
+        shown.map((blocks, index) => h(Portion, { blocks, isLater: index > 0, isFolded, words, inert, author })),
       ),
     ),
     isLong && !isGrowing &&
@@ -117,8 +117,8 @@ const Spans = ({ spans, ...options }) => drawSpans(spans, options);
 export function Line({ text, ...options }) {
   const author = useOuter(WrittenBy)?.author;
   const [blocks] = useMemo(() => beginningOf(text), [text]);
-  const spans = blocks.flatMap((block, place) => [
-    span("text", (place ? " " : "") + markerOf(block)),
+  const spans = blocks.flatMap((block, index) => [
+    span("text", (index ? " " : "") + markerOf(block)),
     ...block.kind === "code" ? [span("code", foldedCode(blocks, block))] : block.spans,
   ]);
   return h(

@@ -1,10 +1,10 @@
 // Asks for the time of a reminder or of a scheduled message.
 
-import { browserZone, dayOf } from "../../lib/days.js";
+import { dayOf } from "../../lib/days.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { t } from "../../lib/language.js";
-import { showClock } from "../../lib/time.js";
+import { browserZone, showClock } from "../../lib/time.js";
 import { openDialog } from "../ui/dialog.js";
 import { Field, Form } from "../ui/form.js";
 import { openMenu } from "../ui/menu.js";

@@ -1,4 +1,4 @@
-// Writes a time that lies ahead, in the page's language and the browser's time zone.
+// Writes a time that lies ahead, in the web app's language and the browser's time zone.
 
 import { sentence } from "../../api/client.js";
 import { enumerated, locale, t } from "../../lib/language.js";
@@ -42,5 +42,5 @@ export function showRepeat({ every, interval, weekdays }) {
   return weekdays ? `${words} (${enumerated(weekdays.map(weekdayName))})` : words;
 }
 
-/** The first turn, and the rule. @param {{ at: Date, repeat?: Rule }} reminder */
-export const showTurns = ({ at, repeat }) => repeat ? `${showWhen(at)} · ${showRepeat(repeat)}` : showWhen(at);
+/** The first occurrence, and the rule. @param {{ at: Date, repeat?: Rule }} reminder */
+export const showOccurrences = ({ at, repeat }) => repeat ? `${showWhen(at)} · ${showRepeat(repeat)}` : showWhen(at);

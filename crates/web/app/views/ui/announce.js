@@ -2,10 +2,10 @@
 
 import { h } from "../../lib/dom.js";
 
-/** A sentence is removed again, or the page would keep texts that are deleted. */
+/** A sentence is removed again, or the web app would keep texts that are deleted. */
 const KEPT_MS = 3_000;
 
-/** The page has one, and so has each dialog, because screen readers ignore all that lies behind a dialog. */
+/** The web app has one, and so has each dialog, because screen readers ignore all that lies behind a dialog. */
 export const liveRegion = () => h("div", { class: "unseen announcer", "aria-live": "polite" });
 
 /** @param {string} text */

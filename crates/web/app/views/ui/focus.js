@@ -109,15 +109,16 @@ function tryFocus(element) {
   return document.activeElement === element;
 }
 
-/** A screen's heading tells a screen reader where it is. @param {Element} place */
-const entranceOf = (place) => place.matches("main") && place.querySelector("h1") || place;
+/** A screen's heading tells a screen reader where it is. @param {Element} region */
+const entranceOf = (region) => region.matches("main") && region.querySelector("h1") || region;
 
 function rescue() {
   const last = trail[0]?.element;
   if (!last || ![last, document.body].includes(document.activeElement ?? last)) return;
 
-  if (!isShown(last) || last.matches(":disabled")) placesNear().some((place) => place && tryFocus(entranceOf(place)));
-  // The user has clicked beside it.
+  if (!isShown(last) || last.matches(":disabled")) {
+    placesNear().some((region) => region && tryFocus(entranceOf(region)));
+  } // The user has clicked beside it.
   else if (document.activeElement !== last) trail = [];
 }
 

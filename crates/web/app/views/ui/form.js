@@ -31,7 +31,7 @@ function inputAtFault(form, error, blame) {
 }
 
 /**
- * `send` fails by throwing, or by returning a refused answer or null. `blame` maps error codes to names of fields.
+ * `send` fails by throwing, or by returning a refused response or null. `blame` maps error codes to names of fields.
  * @param {object} props
  * @param {Child} props.action
  * @param {(fields: Record<string, string>, form: HTMLFormElement) => Promise<any>} props.send
@@ -58,8 +58,8 @@ export function Form({ action, send, testid, class: classes, cancel, cancelLabel
     setRefusal("");
     for (const input of form.querySelectorAll("input")) refusals.delete(input.id);
     try {
-      const answer = await send(/** @type {any} */ (Object.fromEntries(new FormData(form))), form);
-      if (answer === null || answer?.status >= 300) throw new ApiError(answer);
+      const response = await send(/** @type {any} */ (Object.fromEntries(new FormData(form))), form);
+      if (response === null || response?.status >= 300) throw new ApiError(response);
     } catch (error) {
       const input = inputAtFault(form, error, blame);
       if (input) refusals.set(input.id, reasonOf(error));

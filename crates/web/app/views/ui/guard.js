@@ -2,6 +2,8 @@
 //
 // `steady.js` prevents most moves. Rows move nevertheless: one leaves or grows, or a finger gives no warning.
 // This module measures the rows in each frame after a change, and asks `Aim` before any handler gets a click.
+//
+// The guard accepts every click from a script, so test it with real input.
 
 import { t } from "../../lib/language.js";
 import { route } from "../../store/router.js";

@@ -1,6 +1,6 @@
 // Stands in for content that is not there yet: as a shape, as a note that it needs the connection, or as its failure.
 //
-// `get` repeats a read until an answer comes. A read that has failed is repeated with each new connection, and by a button.
+// `get` repeats a read until a response comes. A read that has failed is repeated with each new connection, and by a button.
 
 import { reasonOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";

@@ -1,13 +1,13 @@
 // Screens and tabs whose code loads when they are first shown.
 //
-// If the user looks at one that has failed, the page reloads once by itself. Each reload waits for the gateway, because
+// If the user looks at one that has failed, the web app reloads once by itself. Each reload waits for the gateway, because
 // the browser would otherwise show its own error page.
 
 import { h } from "../../lib/dom.js";
 import { useEffect, useRef } from "../../lib/hooks.js";
 import { t } from "../../lib/language.js";
 import { lazy } from "../../lib/lazy.js";
-import { untilAnswer } from "../../lib/network.js";
+import { untilOnline } from "../../lib/network.js";
 import { reloadOnce } from "../../lib/reload.js";
 import { BackButton } from "./back.js";
 import { Loading } from "./loading.js";
@@ -15,16 +15,16 @@ import { Loading } from "./loading.js";
 
 function Failed() {
   const isShown = useRef(true);
-  const afterAnswer = async (/** @type {() => void} */ reload) => {
-    await untilAnswer();
+  const whenOnline = async (/** @type {() => void} */ reload) => {
+    await untilOnline();
     if (isShown.current) reload();
   };
   useEffect(() => {
-    afterAnswer(reloadOnce);
+    whenOnline(reloadOnce);
     return () => isShown.current = false;
   }, []);
 
-  const of = { error: t("This screen did not load"), reload: () => afterAnswer(() => location.reload()) };
+  const of = { error: t("This screen did not load"), reload: () => whenOnline(() => location.reload()) };
   return h(Loading, { of, action: t("Reload") });
 }
 

@@ -1,4 +1,4 @@
-// The bar above every screen of an open cluster that other machines can reach. It ends only with its cause.
+// The bar above every screen of a cluster without accounts that other machines can reach. It ends only with its cause.
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";

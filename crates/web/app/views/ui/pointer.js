@@ -1,6 +1,6 @@
 // Tells a focus that the mouse has placed from one that the keyboard has placed. Only the second takes letters as commands.
 //
-// A focus that the page places belongs to the last input: a click, or a key that types nothing.
+// A focus that the web app places belongs to the last input: a click, or a key that types nothing.
 // `:focus-visible` cannot tell that: browsers switch it on at the first key.
 
 export class Focus {
@@ -38,7 +38,7 @@ export const focus = new Focus();
 
 export function watchFocus() {
   const isInDialog = (/** @type {Event} */ { target }) => target instanceof Element && target.closest("dialog");
-  // Browsers draw a ring around a focus that the page places, also after a touch.
+  // Browsers draw a ring around a focus that the web app places, also after a touch.
   const markTouch = (/** @type {any} */ { pointerType }) =>
     document.documentElement.toggleAttribute("data-touch", pointerType === "touch");
   for (const type of ["pointerdown", "keydown"]) addEventListener(type, markTouch, true);

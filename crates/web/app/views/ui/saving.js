@@ -1,5 +1,5 @@
 // Saves a setting when it is changed. A dangerous change asks first, and Cancel brings the stored value back.
-// Saves run in one queue, so each builds on the one before. "Saved" shows only after the answer.
+// Saves run in one queue, so each builds on the one before. "Saved" shows only after the response.
 // A failure reverts a choice, keeps typed text, and says why: beside the control, or in a toast if that is gone.
 
 import { ApiError, reasonOf } from "../../api/client.js";
@@ -27,24 +27,24 @@ export const CANCELLED = { status: 400, body: { code: "cancelled" } };
 let queue = Promise.resolve();
 
 /** Runs a save after all earlier ones. @param {() => unknown} work */
-export function inTurn(work) {
+export function serialized(work) {
   const done = queue.then(work).finally(holdPage());
   queue = done.catch(() => {});
   return done;
 }
 
 /**
- * Reads the stored value after a write, which may have taken effect without an answer. A failure does not wait for the read.
+ * Reads the stored value after a write, which may have taken effect without a response. A failure does not wait for the read.
  * @template T
  * @param {Promise<T>} write @param {() => unknown} reload
  */
 export async function thenReload(write, reload) {
-  const answer = await write.catch((error) => {
+  const response = await write.catch((error) => {
     reload();
     throw error;
   });
   await reload();
-  return answer;
+  return response;
 }
 
 /** The state of one control. */
@@ -59,10 +59,10 @@ export class Saver {
   #fault = "";
   #release = () => {};
 
-  /** @param {Rule} rule @param {{ confirmed: typeof confirmed, toast: typeof toast }} tell */
-  constructor(rule, tell) {
+  /** @param {Rule} rule @param {{ confirmed: typeof confirmed, toast: typeof toast }} ui */
+  constructor(rule, ui) {
     this.rule = rule;
-    this.tell = tell;
+    this.ui = ui;
   }
 
   get shown() {
@@ -116,18 +116,18 @@ export class Saver {
     const question = this.rule.ask?.(next);
     if (question) {
       this.#show(change, "idle", next);
-      if (!await this.tell.confirmed({ isCautious: true, ...question })) return this.#show(change, "idle");
+      if (!await this.ui.confirmed({ isCautious: true, ...question })) return this.#show(change, "idle");
     }
 
     this.#show(change, "saving", next);
     this.#running += 1;
     try {
       const save = () => this.rule.save(next);
-      const answer = /** @type {any} */ (await (this.rule.isLocal ? save() : inTurn(save)));
-      if (answer === null || answer?.status >= 300) throw new ApiError(answer);
+      const response = /** @type {any} */ (await (this.rule.isLocal ? save() : serialized(save)));
+      if (response === null || response?.status >= 300) throw new ApiError(response);
 
       this.#show(change, "saved");
-      if (this.#isGone) this.tell.toast(t("Saved: {name}", { name: this.rule.label }));
+      if (this.#isGone) this.ui.toast(t("Saved: {name}", { name: this.rule.label }));
     } catch (error) {
       if (error instanceof ApiError && error.code === CANCELLED.body.code) this.#show(change, "idle");
       else this.#fail(change, reasonOf(error), typed);
@@ -144,7 +144,7 @@ export class Saver {
   #fail(change, reason, typed) {
     this.#show(change, "failed", typed, reason);
     if (this.#isGone || change !== this.#changes) {
-      this.tell.toast(t("Not saved: {name}. {reason}", { name: this.rule.label, reason }), { bad: true });
+      this.ui.toast(t("Not saved: {name}. {reason}", { name: this.rule.label, reason }), { bad: true });
     }
   }
 }

@@ -9,9 +9,9 @@ function control(more = {}, answers = []) {
   const toasts = [];
   const save = (next) =>
     new Promise((resolve) => {
-      const end = (answer) => {
-        if (answer === undefined) rule.value = next;
-        resolve(answer);
+      const end = (response) => {
+        if (response === undefined) rule.value = next;
+        resolve(response);
         return settle();
       };
       saves.push({ next, end });
@@ -37,11 +37,11 @@ test("saves run in turn, and only the last answer says Saved", async () => {
 });
 
 test("a choice reverts without an answer, after a refusal, and when its dialog is left", async () => {
-  for (const [answer, state] of [[null, "failed"], [REFUSED, "failed"], [CANCELLED, "idle"]]) {
+  for (const [response, state] of [[null, "failed"], [REFUSED, "failed"], [CANCELLED, "idle"]]) {
     const { saver, saves, seen } = control();
     saver.choose("a");
     await settle();
-    await saves[0].end(answer);
+    await saves[0].end(response);
     assert.deepEqual(seen(), ["old", state]);
   }
 });
@@ -83,13 +83,13 @@ test("the old text is saved again if another is on its way", async () => {
 });
 
 test("leaving saves the typed text, and a toast tells the result", async () => {
-  for (const [answer, told] of [[undefined, "Saved: Name"], [REFUSED, "Not saved: Name. Too long."]]) {
+  for (const [response, told] of [[undefined, "Saved: Name"], [REFUSED, "Not saved: Name. Too long."]]) {
     const { saver, saves, toasts } = control();
     saver.type("a");
     assert.equal(mayClose(), false);
     saver.leave();
     await settle();
-    await saves[0].end(answer);
+    await saves[0].end(response);
     assert.deepEqual([toasts, mayClose()], [[told], true]);
   }
 });

@@ -12,7 +12,7 @@ const CONTROLS = "a, button, label, input, summary, .toolbar";
 // deno-lint-ignore texts/untranslated
 const MODIFIERS = ["Shift", "Control", "Alt", "Meta"];
 
-/** A resting pointer holds news back for no longer. */
+/** A resting pointer holds updates back for no longer. */
 const REST_MS = 5_000;
 /** A finger cannot hover, so it counts as aiming for this time after a touch. */
 const TOUCH_MS = 2_000;
@@ -22,12 +22,12 @@ const aimed = signal(/** @type {Element | null} */ (null));
 /** The area under the mouse, also after the aim has ended. `:hover` can lapse during a drawing. @type {Element | null} */
 let hovered = null;
 let timer = 0;
-let place = "";
+let position = "";
 
 /** @param {unknown} node */
 export const isOnControl = (node) => node instanceof Element && node.closest(CONTROLS) !== null;
 
-/** All lists show their news, until the pointer moves again. */
+/** All lists show their updates, until the pointer moves again. */
 export function endAim() {
   clearTimeout(timer);
   aimed.value = null;
@@ -36,7 +36,7 @@ export function endAim() {
 /** @param {Element} area @param {PointerEvent} event */
 function restMsIn(area, { pointerType }) {
   if (pointerType === "touch") return TOUCH_MS;
-  // The sidebar shows its news in the rows that it has.
+  // The sidebar shows its updates in the rows that it has.
   return area.matches("[data-section]") ? Infinity : REST_MS;
 }
 
@@ -49,10 +49,10 @@ export function noteSlide(list) {
 function hearPointer(event) {
   const { type, target, clientX, clientY } = event;
   // Some browsers report a move when the page changes under the pointer.
-  if (type === "pointermove" && place === `${clientX} ${clientY}`) return;
-  place = `${clientX} ${clientY}`;
+  if (type === "pointermove" && position === `${clientX} ${clientY}`) return;
+  position = `${clientX} ${clientY}`;
 
-  // A person who presses "Send" in a card expects the answer there.
+  // A person who presses "Send" in a card expects the reply there.
   const area = target instanceof Element && !target.closest(".composer") ? target.closest(AREAS) : null;
   const restMs = area ? restMsIn(area, event) : Infinity;
   clearTimeout(timer);

@@ -6,7 +6,7 @@ import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { noteFailedImport } from "../../lib/lazy.js";
 import { announceInDialog } from "./announce.js";
-/** @import { Answer } from "../../api/client.js" */
+/** @import { ApiResponse } from "../../api/client.js" */
 
 const SHOWN_MS = 5_000;
 const BAD_SHOWN_MS = 10_000;
@@ -63,13 +63,13 @@ export function toast(text, { bad = false, undo } = {}) {
   setTimeout(() => remove(added), bad ? BAD_SHOWN_MS : undo ? UNDO_SHOWN_MS : SHOWN_MS);
 }
 
-/** The sentence for a refusal, or for no answer. @param {Answer | null | undefined} answer */
-export const errorOf = (answer) => new ApiError(answer).message;
+/** The sentence for a refusal, or for no response. @param {ApiResponse | null | undefined} response */
+export const errorOf = (response) => new ApiError(response).message;
 
-/** Whether a request succeeded. Otherwise a toast says why not. @param {Answer | null | undefined} answer */
-export function isDone(answer) {
-  if (answer && answer.status < 300) return true;
-  toast(errorOf(answer), { bad: true });
+/** Whether a request succeeded. Otherwise a toast says why not. @param {ApiResponse | null | undefined} response */
+export function isDone(response) {
+  if (response && response.status < 300) return true;
+  toast(errorOf(response), { bad: true });
   return false;
 }
 

@@ -10,7 +10,7 @@ const PAUSE_MS = 300;
 const POLL_MS = 5_000;
 
 /**
- * Some changes have no event for this page. `onFocus` also reads when the user comes back. `polls` is only for admins' screens.
+ * Some changes have no event for this tab. `onFocus` also reads when the user comes back. `polls` is only for admins' screens.
  * @param {(event: Event) => unknown} matters @param {() => unknown} reload
  */
 export function useWatch(matters, reload, { onFocus = false, polls = false } = {}) {

@@ -31,11 +31,11 @@ function Button({ part, surface, face }) {
   if (href && !shown.confirm) {
     return h(
       "a",
-      { ...common, href, target: "_blank", rel: "noopener noreferrer", onClick: () => surface.tell(part) },
+      { ...common, href, target: "_blank", rel: "noopener noreferrer", onClick: () => surface.notify(part) },
       words,
     );
   }
-  // A fast app has answered before the second half of a double click.
+  // A fast app has responded before the second half of a double click.
   const onClick = (/** @type {MouseEvent} */ { detail }) =>
     detail > 1 || surface.press(part, face && { value: face.value }, href);
   return h("button", { ...common, type: "button", "aria-busy": surface.busy.get(keyOf(part)), onClick }, words);

@@ -1,4 +1,6 @@
 // A message or a modal whose controls reach an app. It holds their values and failures, and sends their actions in order.
+//
+// An interaction is never retried, because the app may already have acted on it.
 
 import { reasonOf } from "../../../api/client.js";
 import { h } from "../../../lib/dom.js";
@@ -65,7 +67,7 @@ export class Surface {
     return this.failure.value && h(ErrorNote, null, this.failure.value);
   }
 
-  /** Gives the app's answer, or null after a failure. @param {string} type @param {object} [fields] */
+  /** Gives the app's response, or null after a failure. @param {string} type @param {object} [fields] */
   send(type, fields) {
     const run = () => {
       this.failure.value = "";
@@ -80,13 +82,13 @@ export class Surface {
   /** @param {Part} part @param {object} [fields] */
   async act(part, fields) {
     this.busy.set(keyOf(part), true);
-    const answer = await this.send("action", { action: { ...idsOf(part), ...fields } });
+    const response = await this.send("action", { action: { ...idsOf(part), ...fields } });
     this.busy.delete(keyOf(part));
-    return Boolean(answer);
+    return Boolean(response);
   }
 
-  /** For a link. It has done its job, whether the app answers or not. @param {Part} part */
-  tell(part) {
+  /** For a link. It has done its job, whether the app responds or not. @param {Part} part */
+  notify(part) {
     interact("action", { ...this.#source, action: idsOf(part), values: this.values.state }).catch(() => {});
   }
 

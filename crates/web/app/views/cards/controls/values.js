@@ -40,7 +40,7 @@ export const keyOf = ({ block, element }) => JSON.stringify([block.block_id, ele
 /** Whether the app hears of each change, and not only of the whole form. @param {Part} part */
 export const isDispatched = ({ block }) => block.type !== "input" || block.dispatch_action === true;
 
-/** @param {any} menu an element, or an app's answer with options @returns {{ option: any, group?: any }[]} */
+/** @param {any} menu an element, or an app's response with options @returns {{ option: any, group?: any }[]} */
 export const optionsOf = (menu) =>
   [{ options: menu.options }, ...listOf(menu.option_groups)].flatMap(({ label, options }) =>
     listOf(options).map((option) => ({ option, group: label }))

@@ -1,4 +1,4 @@
-// Computes the rule and the first turn of a repeating reminder. The gateway computes the later turns.
+// Computes the rule and the first occurrence of a repeating reminder. The gateway computes the later ones.
 
 import { countOf, dayOf, daysAfter, hoursOf, WEEKDAYS } from "./moment.js";
 import { THROUGH } from "./pieces.js";
@@ -52,16 +52,16 @@ export function seriesOf(parts, now) {
   const weekdays = weekdaysIn(parts.weekdays ?? parts.weekday ?? WEEKDAYS[start.getDay()]).filter((day) =>
     !skipped.includes(day)
   );
-  const hasTurn = (/** @type {Date} */ day) => {
+  const occursOn = (/** @type {Date} */ day) => {
     if (every === "day") return true;
     if (every === "week") return weekdays.includes(weekdayOf(day));
     return day.getDate() === Number(parts.date ?? start.getDate()) &&
       (every === "month" || day.getMonth() === start.getMonth());
   };
   const at = Array.from({ length: DAYS_MAX + 1 }, (_, count) => daysAfter(start, count))
-    .filter(hasTurn)
+    .filter(occursOn)
     .map((day) => new Date(day.setHours(hour, Number(parts.minute ?? 0))))
-    .find((turn) => turn > now);
+    .find((occurrence) => occurrence > now);
   if (!at) return null;
   if (every !== "week") return { at, repeat: { every, interval } };
 

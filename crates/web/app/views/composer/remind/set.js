@@ -7,10 +7,10 @@ import { joined, openConversation } from "../../../store/joined.js";
 import { remindOf } from "../../../store/later.js";
 import { searchPeople } from "../../../store/people.js";
 import { me } from "../../../store/session.js";
-import { resolveNamesNow, tellOfUnknown } from "../../../store/typed-names.js";
-import { tellOfUnreached } from "../../../store/unreached.js";
+import { resolveNamesNow, warnOfUnknown } from "../../../store/typed-names.js";
+import { warnOfUnnotified } from "../../../store/unreached.js";
 import { escape } from "../../../text/escape.js";
-import { showTurns } from "../../times/when.js";
+import { showOccurrences } from "../../times/when.js";
 import { toast } from "../../ui/toast.js";
 import { mayNotifyAll } from "../outgoing.js";
 
@@ -51,9 +51,9 @@ export async function setReminder(reminder) {
   const { text, unknown } = channel ? await resolveNamesNow(escape(typed)) : { text: escape(typed), unknown: [] };
   await remindOf({ ...reminder, text });
 
-  const when = [showTurns(reminder), channel && labelOf(channel)].filter(Boolean).join(" · ");
+  const when = [showOccurrences(reminder), channel && labelOf(channel)].filter(Boolean).join(" · ");
   toast(t("Reminder set: {when}", { when }));
-  tellOfUnknown(unknown);
-  if (channel) tellOfUnreached(channel, text);
+  warnOfUnknown(unknown);
+  if (channel) warnOfUnnotified(channel, text);
   return true;
 }

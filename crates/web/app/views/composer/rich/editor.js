@@ -1,6 +1,9 @@
 // A ProseMirror view of a text of markup. Its element offers what the composer uses of a `textarea`, in offsets of the markup.
 //
 // The clipboard and drops are handled here: the content security policy forbids ProseMirror's parsing of HTML.
+//
+// Marks keep their formatting characters, so an edit without changes saves the same bytes.
+// `crates/web/tools/prosemirror.sh` builds the library from pinned versions.
 
 import { release, signal, track } from "../../../lib/signal.js";
 import { forClipboard } from "../../../text/guards.js";
@@ -36,7 +39,7 @@ const MARKS = ["bold", "italic", "struck", "code"];
 const emptyState = () => stateOf(schema.node("doc", null, schema.node("line")));
 
 export class Editor {
-  /** The last text that was given or told. It stays as it is until the user changes the document. */
+  /** The last text that was set or reported. It stays as it is until the user changes the document. */
   #text = "";
   #steps = new Steps();
   /** The key under which the history is kept. @type {string | undefined} */

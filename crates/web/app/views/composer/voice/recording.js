@@ -5,7 +5,7 @@ import { signal } from "../../../lib/signal.js";
 import { holdAudio, wakeAudio } from "../../call/audio.js";
 import { openChosen } from "../../call/chosen.js";
 import { watchLevel } from "../../call/sounds.js";
-import { voiceName } from "../../files/describe.js";
+import { voiceName } from "../../files/voice-name.js";
 
 const SECONDS_MAX = 300;
 const TICK_MS = 100;

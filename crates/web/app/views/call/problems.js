@@ -69,7 +69,7 @@ const notice = (title, text, choices) =>
     ),
   );
 
-export const Troubles = () => [h(Silence), h(DeviceFailure), h(SystemMute), h(Closure), h(Dropped)];
+export const CallProblems = () => [h(Silence), h(DeviceFailure), h(SystemMute), h(Closure), h(Dropped)];
 
 const Silence = () =>
   isSoundBlocked.value &&

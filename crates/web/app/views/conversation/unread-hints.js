@@ -57,7 +57,7 @@ export function NextMention({ reader }) {
 }
 
 /** @param {number} count @param {number} threads @param {boolean} areMentions */
-function threadNews(count, threads, areMentions) {
+function unreadReplies(count, threads, areMentions) {
   if (threads > 1) {
     return areMentions
       ? plural(count, "{count} mention in {threads} threads", "{count} mentions in {threads} threads", { threads })
@@ -81,6 +81,6 @@ export function InThreads({ reader }) {
     "p",
     { class: "in-threads row meta", "data-testid": "in-threads" },
     icon("thread", "s"),
-    h("a", link, threadNews(items.length, threads, items.every(isMention))),
+    h("a", link, unreadReplies(items.length, threads, items.every(isMention))),
   );
 }
