@@ -5,13 +5,15 @@ import shutil
 import signal
 import subprocess
 import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
 from datetime import UTC, datetime
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from . import recording, scenes
-from .browser import chromium
-from .cluster import demo
+from . import manual, recording, scenes
+from .browser import Browser, chromium
+from .cluster import Cluster, demo
 from .common import Failure
 
 PACKAGES = "chromium chromium-driver fonts-noto-color-emoji pngquant"
@@ -35,7 +37,7 @@ def main() -> None:
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.default_int_handler)
     try:
-        pictures = take(options.lockstep.absolute())
+        pictures = take_for_readme(options.lockstep.absolute()) | take_for_manual(options.lockstep.absolute())
         failover = record(options.lockstep.absolute())
     except Failure as failure:
         sys.exit(f"pictures: {failure}")
@@ -46,7 +48,9 @@ def main() -> None:
     (options.folder / "failover.svg").write_text(failover)
 
 
-def take(program: Path) -> dict[str, bytes]:
+@contextmanager
+def sample_team(program: Path) -> Iterator[tuple[Browser, Cluster]]:
+    """Starts a new demo with the sample team, and a browser in which its admin is signed in."""
     with (
         TemporaryDirectory(prefix="lockstep-pictures-") as folder,
         demo(program, Path(folder, "demo"), "--sample") as cluster,
@@ -56,8 +60,19 @@ def take(program: Path) -> dict[str, bytes]:
         browser.devtools("Emulation.setTimezoneOverride", timezoneId=f"Etc/GMT{datetime.now(UTC).hour - HOUR:+}")
         scenes.sign_in(browser, cluster)
         with cluster.active(scenes.ACTIVE):
-            both = scenes.side_by_side(browser, scenes.conversation(browser, cluster), scenes.alert(browser, cluster))
-            return {"conversation": both, "election": scenes.election(browser, cluster)}
+            yield browser, cluster
+
+
+def take_for_readme(program: Path) -> dict[str, bytes]:
+    with sample_team(program) as (browser, cluster):
+        both = scenes.side_by_side(browser, scenes.conversation(browser, cluster), scenes.alert(browser, cluster))
+        return {"conversation": both, "election": scenes.election(browser, cluster)}
+
+
+def take_for_manual(program: Path) -> dict[str, bytes]:
+    """These need a demo of their own, because both sets of scenes change what is unread."""
+    with sample_team(program) as (browser, cluster):
+        return manual.pictures(browser, cluster)
 
 
 def record(program: Path) -> str:

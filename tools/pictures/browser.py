@@ -28,6 +28,10 @@ ARGUMENTS = [
 ]
 SCALE = 1.5
 ENTER = "\ue007"
+# Shift+Enter, followed by the code that releases Shift.
+NEW_LINE = f"\ue008{ENTER}\ue000"
+# The space below the last row of a cropped screenshot. It is less than the gap to the next row.
+CROP_MARGIN = 8
 IS_STILL = """document.fonts.status === "loaded" && [...document.images].every((one) => one.complete)
     && document.getAnimations().every((one) => one.playState !== "running")"""
 
@@ -42,8 +46,8 @@ class Browser:
     def devtools(self, command: str, **parameters: object) -> Any:
         return self.post("/goog/cdp/execute", cmd=command, params=parameters)
 
-    def resize(self, width: int, height: int) -> None:
-        metrics = {"width": width, "height": height, "deviceScaleFactor": SCALE, "mobile": False}
+    def resize(self, width: int, height: int, scale: float = SCALE) -> None:
+        metrics = {"width": width, "height": height, "deviceScaleFactor": scale, "mobile": False}
         self.devtools("Emulation.setDeviceMetricsOverride", **metrics)
 
     def open(self, url: str) -> None:
@@ -65,15 +69,31 @@ class Browser:
         self.find(selector)
         self.run(f"document.querySelector({selector!r}).click()")
 
-    def submit(self, selector: str, text: str) -> None:
+    def type(self, selector: str, text: str) -> None:
         [element] = self.until(f"document.querySelector({selector!r})").values()
-        self.post(f"/element/{element}/value", text=text + ENTER)
+        self.post(f"/element/{element}/value", text=text)
 
-    def screenshot(self) -> bytes:
-        """A PNG of the window, without the focus ring and the caret."""
+    def submit(self, selector: str, text: str) -> None:
+        self.type(selector, text + ENTER)
+
+    def screenshot(self, selector: str = "", last: str = "") -> bytes:
+        """A PNG of the window or of the elements that `selector` matches, without the focus ring and the caret.
+
+        `last` is a JavaScript expression for an element. The picture then ends just below it.
+        """
         self.run("document.activeElement.blur()")
         self.until(IS_STILL)
-        return base64.b64decode(self.devtools("Page.captureScreenshot")["data"])
+
+        crop = {"clip": self.area(selector, last)} if selector else {}
+        return base64.b64decode(self.devtools("Page.captureScreenshot", **crop)["data"])
+
+    def area(self, selector: str, last: str) -> dict[str, float]:
+        boxes = self.run(f"return [...document.querySelectorAll({selector!r})].map((one) => one.getBoundingClientRect())")
+        left, top = (min(box[side] for box in boxes) for side in ("left", "top"))
+        right, bottom = (max(box[side] for box in boxes) for side in ("right", "bottom"))
+        if last:
+            bottom = self.run(f"return {last}.getBoundingClientRect().bottom") + CROP_MARGIN
+        return {"x": left, "y": top, "width": right - left, "height": bottom - top, "scale": 1}
 
 
 @contextmanager

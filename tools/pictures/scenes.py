@@ -8,7 +8,7 @@ from .cluster import ADMIN, Cluster
 from .common import wait_for
 
 WIDTH = 1_440
-HEIGHT = 868
+HEIGHT = 890
 PHONE = (390, 800)
 ACTIVE = ["ines", "jonas"]
 PASSWORD = "correct horse battery"
