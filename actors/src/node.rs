@@ -35,7 +35,7 @@ use lockstep_protocol::node::Machines;
 use lockstep_protocol::operation::{Answer, OperationError};
 use lockstep_protocol::operator::OperatorRequest;
 use lockstep_protocol::route::{self, Delivery, EnvelopeRefused};
-use lockstep_protocol::status::NodeStatus;
+use lockstep_protocol::status::{NodeStatus, Wait};
 use lockstep_protocol::storage::kv::TableError;
 use lockstep_protocol::storage::scan::{copy, scan};
 use lockstep_protocol::storage::{Recovered, Storage, StorageError, StorageEvent};
@@ -153,7 +153,8 @@ pub fn open(config: NodeConfig, salvager: Salvager, on_end: OnEnd) -> Result<Ope
     };
     let (storage, recovered) = storage::start_opened_by(
         &config.data_dir,
-        (Box::new(on_events), Duration::from_millis(config.timing.slow_replica_limit_ms)),
+        Box::new(on_events),
+        Duration::from_millis(config.timing.slow_replica_limit_ms),
         Box::new(on_failure),
         config.faults.clone(),
         config.budgets,
@@ -441,7 +442,8 @@ impl Node {
         }
 
         if self.version() < OLDEST_SERVED && status.serving.take().is_some() {
-            status.waiting_for = format!("its backup, before it raises the cluster version to {OLDEST_SERVED}");
+            status.waiting_for =
+                Wait::Described(format!("its backup, before it raises the cluster version to {OLDEST_SERVED}"));
         }
         Some(status)
     }
@@ -484,7 +486,8 @@ impl Node {
 
     /// The caller adds the disk and the certificates. The status is empty if the machines do not answer in time.
     pub async fn report(&self) -> NodeReport {
-        let silent = || NodeStatus { waiting_for: "its own actors".to_owned(), ..NodeStatus::default() };
+        let silent =
+            || NodeStatus { waiting_for: Wait::Described("its own actors".to_owned()), ..NodeStatus::default() };
         let status = time::timeout(REPORT_TIMEOUT, self.status());
         let changes = time::timeout(REPORT_TIMEOUT, self.view_changes(REPORT_CHANGES));
         let (status, changes) = tokio::join!(status, changes);

@@ -135,7 +135,7 @@ fn has_shared_kinds(keys: &[Vec<u8>], shared: &[(&str, &str)]) {
     assert!(missing.is_empty(), "no key begins with these: {missing:?}");
 }
 
-/// The exception is `O`, which needs 100,000 entries in the audit trail.
+/// The exception is `O`, which needs 100,000 entries in the audit log.
 #[test]
 fn the_directory_of_release_3_has_every_kind_of_record() {
     let keys = keys(3);

@@ -1,6 +1,6 @@
 apiVersion: v2
 name: lockstep
-description: Team messaging that does not lose, double or reorder a message
+description: Self-hosted team chat that does not lose, duplicate or reorder a message
 type: application
 # Both are the version in Cargo.toml.
 version: 0.7.0

@@ -1,5 +1,5 @@
 # Alerts for a Prometheus that watches one cluster with the jobs of prometheus.yaml.
-# docs/run/monitoring.md says what each means and what to do. Checked by `promtool test rules alerts_test.yaml`.
+# docs/operate/monitoring.md says what each means and what to do. Checked by `promtool test rules alerts_test.yaml`.
 
 groups:
   - name: lockstep

@@ -220,7 +220,7 @@ pub fn main() -> ExitCode {
     }
     let code = run(command).unwrap_or_else(|failure| {
         complain(format_args!("lockstep: {failure}"));
-        ExitCode::from(failure.exit_code)
+        ExitCode::from(failure.exit_code())
     });
     match output::finish() {
         Ok(()) => code,

@@ -13,6 +13,7 @@ use lockstep_peer::lanes::LANES;
 use lockstep_protocol::change::KINDS;
 use lockstep_protocol::disk_level::DiskLevel;
 use lockstep_protocol::panic_boundaries::PanicBoundary;
+use lockstep_protocol::status::SyncPhase;
 use lockstep_protocol::tally;
 use prometheus::proto::MetricType;
 
@@ -60,7 +61,6 @@ const fn label(name: &'static str, meaning: &'static str, values: &'static [&'st
 const JOBS: &[&str] = &["push", "mail", "apps", "rings"];
 const PORTS: &[&str] = &["clients", "peers"];
 pub(super) const ROLES: [&str; 6] = ["waiting", "primary", "replica", "syncing", "drained", "witness"];
-pub(super) const SYNC_PHASES: [&str; 5] = ["beginning", "snapshot", "entries", "learning", "ending"];
 pub(super) const ACCOUNTS: [&str; 4] = ["disk", "pauses", "link", "writes"];
 
 /// Defines a constant for each family, and the lists of all of them.
@@ -135,7 +135,7 @@ families! {
             label("node", "the replica's id", &[]),
         ];
         SYNC_PHASE = GAUGE("lockstep_sync_phase", "1 for the phase of the transfer to a joining node, as source or joiner; all 0 when there is none") by [
-            label("phase", "the phase", &SYNC_PHASES),
+            label("phase", "the phase", &SyncPhase::NAMES),
         ];
         SYNC_BYTES = GAUGE("lockstep_sync_bytes", "Bytes of the snapshot that the transfer to a joining node has moved, as source or joiner");
         SYNC_EXPECTED = GAUGE("lockstep_sync_expected_bytes", "Estimated size of the snapshot for a joining node; 0 if unknown");

@@ -6,7 +6,7 @@
 //!
 //! Not here: the names (`families.rs`), the format (`page.rs`), and the ports (`server.rs`, and the client port).
 
-use crate::metrics::families::{self as names, ACCOUNTS, ROLES, SYNC_PHASES};
+use crate::metrics::families::{self as names, ACCOUNTS, ROLES};
 use crate::metrics::page::Page;
 use crate::system::{self, ProcessUsage};
 use lockstep_actors::gateway::metrics::ANSWERS;
@@ -34,7 +34,7 @@ use lockstep_protocol::delay::NodeDelays;
 use lockstep_protocol::disk_level::DiskLevel;
 use lockstep_protocol::ids::{Millis, Voter};
 use lockstep_protocol::message::PROTOCOL_VERSION;
-use lockstep_protocol::status::{NodeStatus, Role};
+use lockstep_protocol::status::{NodeStatus, Role, SyncPhase};
 use lockstep_protocol::tally::{Tally, VOTES};
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -165,7 +165,7 @@ fn add_status(page: &mut Page, status: &NodeStatus, now: Millis) {
     add_replicas(page, status, now);
     add_delays(page, &status.delays);
     let sync = status.sync.as_ref();
-    page.each(names::SYNC_PHASE, one_of("phase", &SYNC_PHASES, sync.map_or("", |sync| sync.phase.as_str())));
+    page.each(names::SYNC_PHASE, one_of("phase", &SyncPhase::NAMES, sync.map_or("", |sync| sync.phase.name())));
     page.one(names::SYNC_BYTES, sync.map_or(0, |sync| sync.bytes) as f64);
     page.one(names::SYNC_EXPECTED, sync.map_or(0, |sync| sync.bytes_total) as f64);
     page.one(names::SYNC_INDEX, sync.map_or(0, |sync| sync.index.0) as f64);

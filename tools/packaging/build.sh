@@ -80,7 +80,7 @@ Installed-Size: $(du --summarize --apparent-size -k "$root/usr" | cut -f1)
 Depends: $depends, ca-certificates, passwd
 Section: net
 Priority: optional
-Description: team messaging that does not lose, double or reorder a message
+Description: team chat that does not lose, duplicate or reorder a message
  Lockstep has a web app for people, and an HTTP API for programs. It runs on
  one machine, or as a cluster that keeps serving when a machine fails.
 EOF

@@ -6,7 +6,7 @@ use std::path::Path;
 
 /// Adds the path to an I/O error.
 pub(super) fn at(path: &Path) -> impl Fn(io::Error) -> TableError {
-    move |error| TableError::Engine(format!("{}: {error}", path.display()))
+    move |error| TableError::of_io(error.kind(), format!("{}: {error}", path.display()))
 }
 
 pub(super) fn damaged_file(path: &Path, reason: impl Into<String>) -> TableError {

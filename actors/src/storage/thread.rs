@@ -333,7 +333,7 @@ pub fn start_with_faults(
     on_failure: OnFailure,
     faults: FaultPlan,
 ) -> Result<(StorageHandle, Recovered), StorageError> {
-    start_opened_by(directory, (on_events, Duration::MAX), on_failure, faults, Budgets::default(), |engine| {
+    start_opened_by(directory, on_events, Duration::MAX, on_failure, faults, Budgets::default(), |engine| {
         Storage::open(engine, voter, new_incarnation, limits)
     })
 }
@@ -342,7 +342,8 @@ pub fn start_with_faults(
 /// takes longer than `flush_limit`.
 pub(crate) fn start_opened_by(
     directory: &Path,
-    (on_events, flush_limit): (OnEvents, Duration),
+    on_events: OnEvents,
+    flush_limit: Duration,
     on_failure: OnFailure,
     faults: FaultPlan,
     budgets: Budgets,

@@ -5,7 +5,7 @@
 use lockstep_chat::{
     Alert, AlertActor, AlertOrigin, AlertStory, Happening, Note, RestartCause, RingWay, SilenceKind, UserName,
 };
-use lockstep_gateway::json::alerts::{severity_name, state_name, way_name};
+use lockstep_gateway::json::alerts::{AlertStateJson, severity_name, way_name};
 use lockstep_gateway::json::instant;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::page::MessageRef;
@@ -71,7 +71,7 @@ fn head(alert: &Alert, author: &UserName) -> String {
     };
     let facts = [
         ("Alert", alert.id.to_string()),
-        ("State", state_name(alert.state()).to_owned()),
+        ("State", AlertStateJson::from(alert.state()).to_string()),
         ("Team", format!("@{}", alert.group)),
         ("From", origin),
     ];

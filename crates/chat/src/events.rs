@@ -318,7 +318,7 @@ impl<'k> Subjects<'k> {
 
         // A direct conversation takes one lookup and has few readers, so the memo would cost more than it saves.
         let memo = if channel.is_direct() { None } else { self.kv.memo() };
-        let subject = memo::recall(memo, (Fact::Subject, channel), read)?;
+        let subject = memo::recall(memo, Fact::Subject, channel, read)?;
         self.conversations.insert(channel.clone(), subject.clone());
         Ok(subject)
     }

@@ -8,6 +8,7 @@ pub use alerts::{
 };
 
 use crate::message::{Changes, ChannelChange, Channels, Cluster, Messages, OneChannel, OneMessage};
+use bytes::Bytes;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -31,7 +32,7 @@ pub struct Call<T> {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Body {
     Json(String),
-    File(Vec<u8>),
+    File(Bytes),
 }
 
 /// The parts of a message beside its text.
@@ -136,7 +137,7 @@ pub fn post_with(channel: &str, text: &str, options: &PostOptions) -> Call<OneMe
 /// repeat the call with the same key.
 pub fn upload(channel: &str, name: &str, content: Vec<u8>) -> Call<Value> {
     let call = Call::new("POST", format!("/v1/channels/{}/files", escaped(channel))).with("name", Some(name));
-    Call { body: Some(Body::File(content)), ..call }
+    Call { body: Some(Body::File(content.into())), ..call }
 }
 
 /// The gateway's limits. The answer has the size limit of a file at `file_bytes_max`.

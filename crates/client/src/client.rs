@@ -2,14 +2,16 @@
 //!
 //! `tries.rs` decides about retries. `call.rs` and `methods.rs` define the calls.
 
-use crate::call::{Body, Call};
-use crate::connection::{Connection, TransportError};
-use crate::request::Encoder;
+use crate::call::Call;
+use crate::transport::{RESPONSE_TIMEOUT, Transport, read_to_end};
 use crate::tries::{Next, RetryState, Timeouts, Try};
 use crate::{Error, Gateway};
+use bytes::Bytes;
+use http::header::AUTHORIZATION;
+use http::{HeaderValue, Request};
+use http_body_util::Full;
 use serde::de::DeserializeOwned;
-use std::io::ErrorKind;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 use tokio::time::timeout;
 
@@ -17,8 +19,6 @@ use tokio::time::timeout;
 const RETRY_TIMEOUT: Duration = Duration::from_secs(30);
 /// The least time for a try that [`Client::ending_on_time`] leaves.
 const TRY_MIN: Duration = Duration::from_secs(1);
-/// How many idle connections are kept.
-const IDLE_MAX: usize = 64;
 
 /// Called before the first retry of a call.
 type Notice = Box<dyn Fn(&Error) + Send + Sync>;
@@ -27,20 +27,19 @@ type Notice = Box<dyn Fn(&Error) + Send + Sync>;
 ///
 /// Calls can run concurrently, each on its own connection. Connections are reused.
 ///
-/// - If a gateway fails, the call is retried at the next one, for up to 30 s ([`Client::patient_for`]).
+/// - If a gateway fails, the call is retried at the next one, for up to 30 s ([`Client::with_timeout`]).
 /// - A write keeps its idempotency key through all tries. It takes effect once, or the caller gets
 ///   [`Error::Unavailable`] with the key.
 /// - A write that the cluster aborted is retried with a new key.
 /// - A request that cannot succeed is not retried.
 pub struct Client {
-    gateways: Arc<[Gateway]>,
-    user: Option<String>,
-    token: Option<String>,
-    timeouts: Timeouts,
-    answer_timeout: Option<Duration>,
+    pub(crate) transport: Transport,
+    /// The index of the gateway that was asked last. The next call begins there.
+    current: AtomicUsize,
+    pub(crate) timeouts: Timeouts,
+    response_timeout: Duration,
     ends_on_time: bool,
     notice: Option<Notice>,
-    idle: Mutex<Vec<Connection>>,
 }
 
 impl Client {
@@ -55,14 +54,12 @@ impl Client {
     /// A client of these gateways. There must be one at least.
     pub fn of(gateways: Vec<Gateway>) -> Self {
         Self {
-            gateways: gateways.into(),
-            user: None,
-            token: None,
+            transport: Transport::new(gateways),
+            current: AtomicUsize::new(0),
             timeouts: Timeouts { whole: RETRY_TIMEOUT, unreachable: RETRY_TIMEOUT },
-            answer_timeout: None,
+            response_timeout: RESPONSE_TIMEOUT,
             ends_on_time: false,
             notice: None,
-            idle: Mutex::default(),
         }
     }
 
@@ -70,21 +67,23 @@ impl Client {
     ///
     /// # Errors
     /// [`Error::Invalid`] when the name is not visible ASCII.
-    pub fn as_user(self, name: &str) -> Result<Self, Error> {
-        Ok(Self { user: Some(sendable("the user's name", name.to_owned())?), ..self })
+    pub fn as_user(mut self, name: &str) -> Result<Self, Error> {
+        self.transport.headers.insert("lockstep-user", header_value("the user's name", name)?);
+        Ok(self)
     }
 
-    /// Calls with this token, which proves who the user is. A closed cluster asks for one.
+    /// Calls with this token, which proves who the user is. A cluster with accounts requires one.
     ///
     /// # Errors
     /// [`Error::Invalid`] when the token is not visible ASCII.
-    pub fn with_token(self, token: &str) -> Result<Self, Error> {
-        Ok(Self { token: Some(sendable("the token", token.to_owned())?), ..self })
+    pub fn with_token(mut self, token: &str) -> Result<Self, Error> {
+        self.transport.headers.insert(AUTHORIZATION, header_value("the token", &format!("Bearer {token}"))?);
+        Ok(self)
     }
 
     /// Sets the timeout of a call, including retries. A gateway may take 20 s for one try.
     #[must_use]
-    pub fn patient_for(self, whole: Duration) -> Self {
+    pub fn with_timeout(self, whole: Duration) -> Self {
         Self { timeouts: Timeouts { whole, unreachable: whole }, ..self }
     }
 
@@ -104,19 +103,14 @@ impl Client {
 
     /// Turns off retries, and sets the timeout for an answer.
     #[must_use]
-    pub fn asking_once(self, answer_timeout: Duration) -> Self {
-        Self { answer_timeout: Some(answer_timeout), ..self.patient_for(Duration::ZERO) }
+    pub fn asking_once(self, response_timeout: Duration) -> Self {
+        Self { response_timeout, ..self.with_timeout(Duration::ZERO) }
     }
 
     /// Calls `notice` before the first retry of each call.
     #[must_use]
-    pub fn telling(self, notice: impl Fn(&Error) + Send + Sync + 'static) -> Self {
+    pub fn on_retry(self, notice: impl Fn(&Error) + Send + Sync + 'static) -> Self {
         Self { notice: Some(Box::new(notice)), ..self }
-    }
-
-    /// The gateways, and how long one call may take.
-    pub(crate) fn gateways_and_timeouts(&self) -> (Arc<[Gateway]>, Timeouts) {
-        (self.gateways.clone(), self.timeouts)
     }
 
     /// Sends a call, and retries until it is answered or times out.
@@ -124,103 +118,57 @@ impl Client {
     /// # Errors
     /// Each variant of [`Error`] names the caller's next move.
     pub async fn ask<T: DeserializeOwned>(&self, call: &Call<T>) -> Result<T, Error> {
-        let own_key = call.key.clone().map(|key| sendable("the idempotency key", key)).transpose()?;
-        let mut tries = RetryState::new(self.gateways.len(), self.timeouts, call.is_write(), own_key);
+        if let Some(key) = &call.key {
+            header_value("the idempotency key", key)?;
+        }
+        let gateways = &self.transport.gateways;
+        let mut tries = RetryState::new(gateways.len(), self.timeouts, call.is_write(), call.key.clone());
+        let mut index = self.current.load(Ordering::Relaxed);
+        let mut notice = self.notice.as_ref();
         let begun = Instant::now();
-        let mut was_told = false;
-        let mut connection = match call.timeout() {
-            Some(timeout) => Connection::new(self.gateways.clone(), 0).patient_for(timeout),
-            None => self.connection(),
-        };
+
         loop {
-            let gateway = &self.gateways[connection.place()];
-            let trying = self.once(&mut connection, call, tries.key.as_deref());
-            let time_left = if call.timeout().is_none() { self.time_left(begun) } else { None };
-            let tried = match time_left {
-                Some(left) => {
-                    timeout(left, trying).await.unwrap_or_else(|_| Try::unanswered(gateway, TransportError::Late))
-                }
-                None => trying.await,
+            let gateway = gateways.get(index).ok_or_else(|| Error::Invalid("no gateway is named".to_owned()))?;
+            let request = self.transport.request(gateway, call, tries.key.as_deref())?;
+            let limit = call.timeout().unwrap_or_else(|| self.time_for_try(begun));
+            let tried = match timeout(limit, self.once(gateway, request)).await {
+                Ok(Ok(response)) => Try::Done(response),
+                Ok(Err(failure)) => failure,
+                Err(_) => Try::late(gateway),
             };
+
             let (pause, error) = match tries.on_try(tried, begun.elapsed()) {
-                Next::End(result) => {
-                    if call.timeout().is_none() {
-                        self.keep(connection);
-                    }
-                    return result;
-                }
+                Next::End(result) => return result,
                 Next::Again(pause, error) => (pause, error),
             };
-            if let (false, Some(notice)) = (std::mem::replace(&mut was_told, true), &self.notice) {
+            if let Some(notice) = notice.take() {
                 notice(&error);
             }
-            connection.go_on();
+            index = (index + 1) % gateways.len();
+            self.current.store(index, Ordering::Relaxed);
             tokio::time::sleep(pause).await;
         }
     }
 
-    /// The time for the next try of a call, if this client limits it.
-    fn time_left(&self, begun: Instant) -> Option<Duration> {
+    fn time_for_try(&self, begun: Instant) -> Duration {
         let whole = self.timeouts.whole;
-        (self.ends_on_time && !whole.is_zero()).then(|| whole.saturating_sub(begun.elapsed()).max(TRY_MIN))
+        if self.ends_on_time && !whole.is_zero() {
+            self.response_timeout.min(whole.saturating_sub(begun.elapsed()).max(TRY_MIN))
+        } else {
+            self.response_timeout
+        }
     }
 
-    async fn once<T: DeserializeOwned>(
-        &self,
-        connection: &mut Connection,
-        call: &Call<T>,
-        key: Option<&str>,
-    ) -> Try<T> {
-        let gateway = &self.gateways[connection.place()];
-        if let Err(error) = connection.reach().await {
-            let why = format!("{gateway} cannot be asked: {error}");
-            return if error.kind() == ErrorKind::InvalidData { Try::Unusable(why) } else { Try::Unreachable(why) };
-        }
-        let mut encoder = self.encoder();
-        let path = format_args!("{}", call.path);
-        let request = match (key, &call.body) {
-            (Some(key), Some(Body::Json(body))) => encoder.json(call.method, gateway, path, key, &[body.as_bytes()]),
-            (Some(key), Some(Body::File(content))) => encoder.file(call.method, gateway, path, key, content),
-            (Some(key), None) => encoder.write(call.method, gateway, path, key),
-            (None, _) => encoder.get(gateway, path),
-        };
-        let answer = match connection.exchange(request).await {
-            Ok(answer) => answer,
-            Err(error) => return Try::unanswered(gateway, error),
-        };
-        if !(200..300).contains(&answer.status) {
-            return Try::refused(gateway, answer.status, answer.body, answer.retry_after_s);
-        }
+    async fn once<T: DeserializeOwned>(&self, gateway: &Gateway, request: Request<Full<Bytes>>) -> Result<T, Try<T>> {
+        let body = self.transport.open(gateway, request).await?;
         let unreadable = |error| Try::Unusable(format!("{gateway} answered as no Lockstep gateway does: {error}"));
-        serde_json::from_slice(answer.body).map_or_else(unreadable, Try::Done)
-    }
-
-    pub(crate) fn encoder(&self) -> Encoder {
-        Encoder::of(self.user.as_deref(), self.token.as_deref())
-    }
-
-    /// An idle connection, or a new one.
-    fn connection(&self) -> Connection {
-        let idle = self.idle.lock().unwrap_or_else(PoisonError::into_inner).pop();
-        let connection = idle.unwrap_or_else(|| Connection::new(self.gateways.clone(), 0));
-        match self.answer_timeout {
-            Some(timeout) => connection.patient_for(timeout),
-            None => connection,
-        }
-    }
-
-    fn keep(&self, connection: Connection) {
-        let mut idle = self.idle.lock().unwrap_or_else(PoisonError::into_inner);
-        if idle.len() < IDLE_MAX {
-            idle.push(connection);
-        }
+        serde_json::from_slice(&read_to_end(gateway, body).await?).map_err(unreadable)
     }
 }
 
-/// A header's value is one line of visible ASCII.
-fn sendable(what: &str, value: String) -> Result<String, Error> {
-    let is_line = value.bytes().all(|b| b == b' ' || b.is_ascii_graphic());
-    is_line.then_some(value).ok_or_else(|| Error::Invalid(format!("{what} must be visible ASCII characters")))
+fn header_value(what: &str, text: &str) -> Result<HeaderValue, Error> {
+    let value = HeaderValue::from_str(text).ok().filter(|_| text.is_ascii());
+    value.ok_or_else(|| Error::Invalid(format!("{what} must be visible ASCII characters")))
 }
 
 #[cfg(test)]

@@ -3,21 +3,20 @@
 //! Gateways use server-sent events. If a connection ends or falls silent, the next gateway resumes after the last
 //! position.
 
-use crate::call::escaped;
+use crate::Error;
+use crate::call::{Call, escaped};
 use crate::client::Client;
-use crate::connection::{TransportError, read_more, send};
 use crate::message::{Channel, Message};
-use crate::request::Encoder;
-use crate::response::Malformed;
-use crate::stream::Stream;
+use crate::transport::Transport;
 use crate::tries::{Next, RetryState, Timeouts, Try};
-use crate::{Error, Gateway};
 use bytes::{Buf, BytesMut};
+use http_body_util::BodyExt;
+use hyper::body::Incoming;
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::VecDeque;
 use std::pin::Pin;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 use tokio::time::{sleep, timeout};
 
@@ -60,23 +59,20 @@ pub struct Events {
 /// Where the next stream begins.
 #[derive(Clone)]
 struct Source {
-    gateways: Arc<[Gateway]>,
+    transport: Transport,
     timeouts: Timeouts,
     query: String,
-    encoder: Encoder,
-    place: usize,
+    index: usize,
     position: Option<String>,
 }
 
-/// Also gives the place of the gateway that was asked last.
+/// Also gives the index of the gateway that was asked last.
 type Connecting = Pin<Box<dyn Future<Output = (usize, Result<Open, Error>)> + Send>>;
 
 /// A stream of server-sent events.
 struct Open {
-    stream: Stream,
-    /// Received bytes, still in chunked encoding.
-    chunks: BytesMut,
-    /// Decoded bytes.
+    body: Incoming,
+    /// The received bytes that are not yet a whole event.
     text: BytesMut,
     heard_at: Instant,
 }
@@ -85,18 +81,17 @@ impl Client {
     /// Follows these channels, or all. Begins after a position, or else now.
     pub fn follow(&self, channels: &[&str], after: Option<&str>) -> Events {
         let query = channels.iter().map(|channel| format!("channel={}&", escaped(channel))).collect();
-        let (gateways, timeouts) = self.gateways_and_timeouts();
         let position = after.map(str::to_owned);
-        let source = Source { gateways, timeouts, query, encoder: self.encoder(), place: 0, position };
+        let source = Source { transport: self.transport.clone(), timeouts: self.timeouts, query, index: 0, position };
         Events { source, connecting: Mutex::default(), open: None, waiting: VecDeque::new() }
     }
 }
 
 impl Events {
-    /// Starts with the gateway at index `place`.
+    /// Starts with the gateway at this index.
     #[must_use]
-    pub fn beginning_at(mut self, place: usize) -> Self {
-        self.source.place = place % self.source.gateways.len().max(1);
+    pub fn beginning_at(mut self, index: usize) -> Self {
+        self.source.index = index % self.source.transport.gateways.len().max(1);
         self
     }
 
@@ -136,8 +131,7 @@ impl Events {
             self.open = Some(self.connect().await?);
         }
         let Some(open) = &mut self.open else { return Ok(()) };
-        let heard =
-            matches!(timeout(SILENCE_MAX.saturating_sub(open.heard_at.elapsed()), open.read()).await, Ok(Ok(())));
+        let heard = matches!(timeout(SILENCE_MAX.saturating_sub(open.heard_at.elapsed()), open.read()).await, Ok(true));
         open.heard_at = Instant::now();
         while let Some(block) = open.take_block() {
             let (id, event) = read(&block);
@@ -162,27 +156,27 @@ impl Events {
             let mut source = self.source.clone();
             Box::pin(async move {
                 let opened = source.connect().await;
-                (source.place, opened)
+                (source.index, opened)
             })
         };
-        let (place, opened) = connecting.get_or_insert_with(begin).await;
+        let (index, opened) = connecting.get_or_insert_with(begin).await;
         *connecting = None;
-        self.source.place = place;
+        self.source.index = index;
         opened
     }
 }
 
 impl Source {
     fn next_gateway(&mut self) {
-        self.place = (self.place + 1) % self.gateways.len();
+        self.index = (self.index + 1) % self.transport.gateways.len();
     }
 
     /// A stream from the next gateway that gives one.
     async fn connect(&mut self) -> Result<Open, Error> {
         let begun = Instant::now();
-        let mut tries = RetryState::new(self.gateways.len(), self.timeouts, false, None);
+        let mut tries = RetryState::new(self.transport.gateways.len(), self.timeouts, false, None);
         loop {
-            let tried = self.connect_once().await;
+            let tried = self.connect_once().await?;
             match tries.on_try(tried, begun.elapsed()) {
                 Next::End(result) => return result,
                 Next::Again(pause, _) => {
@@ -193,65 +187,26 @@ impl Source {
         }
     }
 
-    async fn connect_once(&mut self) -> Try<Open> {
-        let gateway = &self.gateways[self.place];
-        let mut stream = match timeout(SILENCE_MAX, Stream::connect(gateway)).await {
-            Ok(Ok(stream)) => stream,
-            Ok(Err(error)) => return Try::Unreachable(format!("{gateway} cannot be asked: {error}")),
-            Err(_) => return Try::Unreachable(format!("{gateway} cannot be asked: no connection in time")),
-        };
+    async fn connect_once(&self) -> Result<Try<Open>, Error> {
+        let gateway = &self.transport.gateways[self.index];
         let after = self.position.as_ref().map(|position| format!("after={}", escaped(position))).unwrap_or_default();
-        let request = self.encoder.get(gateway, format_args!("/v1/events?{}{after}", self.query));
-        match timeout(SILENCE_MAX, answered(&mut stream, request)).await {
-            Ok(Ok((200, _, chunks))) => {
-                Try::Done(Open { stream, chunks, text: BytesMut::new(), heard_at: Instant::now() })
-            }
-            Ok(Ok((status, retry_after_s, body))) => Try::refused(gateway, status, &body, retry_after_s),
-            Ok(Err(error)) => Try::unanswered(gateway, error),
-            Err(_) => Try::unanswered(gateway, TransportError::Late),
-        }
-    }
-}
+        let call = Call::<()>::new("GET", format!("/v1/events?{}{after}", self.query));
+        let request = self.transport.request(gateway, &call, None)?;
 
-/// Sends the request. Returns the status, `Retry-After`, and the body so far. The body of a refusal is read to its
-/// `Content-Length`.
-async fn answered(stream: &mut Stream, request: &[u8]) -> Result<(u16, Option<u64>, BytesMut), TransportError> {
-    let mut buffer = BytesMut::new();
-    let head = send(stream, request, &mut buffer).await?;
-    buffer.advance(head.head_bytes);
-    while head.status != 200 && buffer.len() < head.body_bytes.unwrap_or(0) {
-        read_more(stream, &mut buffer).await?;
+        Ok(match timeout(SILENCE_MAX, self.transport.open(gateway, request)).await {
+            Ok(Ok(body)) => Try::Done(Open { body, text: BytesMut::new(), heard_at: Instant::now() }),
+            Ok(Err(failure)) => failure,
+            Err(_) => Try::late(gateway),
+        })
     }
-    Ok((head.status, head.retry_after_s, buffer))
 }
 
 impl Open {
-    /// Waits for at least one complete chunk.
-    async fn read(&mut self) -> Result<(), TransportError> {
-        // The first chunks may have arrived with the head.
-        while !self.unpack().map_err(TransportError::Malformed)? {
-            read_more(&mut self.stream, &mut self.chunks).await?;
-        }
-        Ok(())
-    }
-
-    /// Decodes all complete chunks. Returns whether there were any.
-    fn unpack(&mut self) -> Result<bool, Malformed> {
-        let mut is_any = false;
-        loop {
-            let size = httparse::parse_chunk_size(&self.chunks).map_err(|_| Malformed("a chunk without a size"))?;
-            let httparse::Status::Complete((skipped, size)) = size else { return Ok(is_any) };
-            let size = usize::try_from(size).map_err(|_| Malformed("a huge chunk"))?;
-            if size == 0 {
-                return Err(Malformed("the stream ended"));
-            }
-            if self.chunks.len() < size.saturating_add(skipped + 2) {
-                return Ok(is_any);
-            }
-            self.text.extend_from_slice(&self.chunks[skipped..skipped + size]);
-            self.chunks.advance(skipped + size + 2);
-            is_any = true;
-        }
+    /// Waits for more bytes. Returns false if the stream has ended.
+    async fn read(&mut self) -> bool {
+        let Some(Ok(frame)) = self.body.frame().await else { return false };
+        self.text.extend_from_slice(&frame.into_data().unwrap_or_default());
+        true
     }
 
     /// The lines up to the next empty one.
@@ -287,9 +242,14 @@ mod tests {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let client = Client::new(&format!("http://{}", listener.local_addr().expect("bound"))).expect("a client");
         let mut events = client.follow(&[], None);
-        let (mut first, _) = tokio::select! {
+        let asked = async {
+            let (mut stream, _) = listener.accept().await.expect("a connection");
+            assert_ne!(stream.read(&mut [0; 1_024]).await.expect("a request"), 0);
+            stream
+        };
+        let mut first = tokio::select! {
             event = events.next() => panic!("{event:?}"),
-            accepted = listener.accept() => accepted.expect("a connection"),
+            stream = asked => stream,
         };
         let block = "id: 1-1-0\ndata: {\"type\": \"reset\"}\n\n";
         let answer = format!("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n{:x}\r\n{block}\r\n", block.len());

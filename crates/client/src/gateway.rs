@@ -13,9 +13,9 @@ pub struct Gateway {
     /// Host and port, as in the header `Host`.
     name: String,
     /// The host as the resolver takes it: an IPv6 address has no brackets.
-    pub(crate) host: String,
-    pub(crate) port: u16,
-    pub(crate) is_tls: bool,
+    host: String,
+    port: u16,
+    is_tls: bool,
     /// The prefix of every path, without a trailing slash.
     prefix: String,
 }
@@ -77,13 +77,18 @@ impl Gateway {
         &self.name
     }
 
+    /// The host as a resolver takes it, and the port.
+    pub fn socket_address(&self) -> (&str, u16) {
+        (&self.host, self.port)
+    }
+
     /// Whether connections use TLS.
     pub fn is_tls(&self) -> bool {
         self.is_tls
     }
 
     /// The path prefix, for a gateway behind a proxy.
-    pub(crate) fn prefix(&self) -> &str {
+    pub fn prefix(&self) -> &str {
         &self.prefix
     }
 }

@@ -1,4 +1,4 @@
-//! A client of Lockstep, the replicated team-messaging store.
+//! A client of Lockstep, a self-hosted team chat.
 //!
 //! ```no_run
 //! # async fn example() -> Result<(), lockstep_client::Error> {
@@ -14,23 +14,18 @@
 //! # }
 //! ```
 //!
-//! Calls are tried until they are answered, and a write takes effect once: see [`Client`]. [`connection`], [`stream`] and [`request`] are what it is
-//! made of, for load generators: they send each request once, and cost the measured machine little.
-//!
-//! It runs on tokio.
+//! Requests are retried until they get a response, and a write takes effect only once: see [`Client`]. It runs on tokio.
 
 mod agent;
 pub mod call;
 mod client;
-pub mod connection;
 mod error;
 mod events;
 mod gateway;
 mod message;
 mod methods;
-pub mod request;
-mod response;
-pub mod stream;
+pub mod tls;
+mod transport;
 mod tries;
 
 pub use agent::{Answered, Item};
@@ -43,7 +38,7 @@ pub use message::{
     Change, Changes, Channel, ChannelChange, Channels, Cluster, Message, Messages, Node, OneChannel, OneMessage,
     Reaction, View,
 };
-pub use response::Malformed;
+pub use transport::RESPONSE_TIMEOUT;
 
 /// A new idempotency key: no two writes ever share one. It is a UUID of version 7, which costs the store least.
 pub fn fresh_key() -> String {

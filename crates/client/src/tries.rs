@@ -3,7 +3,6 @@
 //! A write keeps its key through all tries, so it takes effect at most once. The answer 409 `aborted` means that the
 //! key never takes effect, so the next try uses a new key.
 
-use crate::connection::TransportError;
 use crate::{Error, Gateway, Problem, fresh_key};
 use std::time::Duration;
 
@@ -47,14 +46,13 @@ impl<T> Try<T> {
         Self::Transient { why: problem.to_string(), in_doubt, retry_after: retry_after_s.map(Duration::from_secs) }
     }
 
-    /// Classifies a try without an answer.
-    pub fn unanswered(gateway: &Gateway, error: TransportError) -> Self {
-        let why = format!("{gateway}: {error}");
-        match error {
-            TransportError::NotSent => Self::Unreachable(why),
-            TransportError::Lost | TransportError::Late => Self::Transient { why, in_doubt: true, retry_after: None },
-            TransportError::Malformed(_) => Self::Unusable(why),
-        }
+    /// The request may have arrived, but no response has come back.
+    pub fn unanswered(gateway: &Gateway, cause: &str) -> Self {
+        Self::Transient { why: format!("{gateway}: {cause}"), in_doubt: true, retry_after: None }
+    }
+
+    pub fn late(gateway: &Gateway) -> Self {
+        Self::unanswered(gateway, "no answer in time")
     }
 }
 
@@ -216,7 +214,7 @@ mod tests {
             tries.on_try(answer(first, "x"), Duration::ZERO);
             let Next::End(Err(Error::Unavailable { in_doubt, .. })) = tries.on_try(answer(503, "x"), SECOND * 31)
             else {
-                panic!("the patience is at its end");
+                panic!("the timeout has passed");
             };
             assert_eq!(in_doubt, if is_in_doubt { tries.key } else { None }, "{first}");
         }

@@ -29,7 +29,7 @@ pub struct Names(BTreeSet<String>);
 
 impl Names {
     /// `first` goes before a name that does not begin with a letter or digit.
-    fn unique_name(&mut self, (first, name): (char, String), (id, letters): (&str, usize), bytes_max: usize) -> String {
+    fn unique_name(&mut self, first: char, name: String, (id, letters): (&str, usize), bytes_max: usize) -> String {
         let id = plain(id, &[]);
         let name = match name.find(|letter: char| letter.is_ascii_alphanumeric()) {
             Some(0) => name,
@@ -51,11 +51,11 @@ impl Names {
     /// A name for a channel. Each call gives another one. Of an id `TEAM/NAME`, the team distinguishes duplicates.
     pub fn channel(&mut self, name: &str, id: &str) -> Result<ChannelName, Invalid> {
         let id = id.split_once('/').map_or((id, ID_LETTERS), |(team, _)| (team, TEAM_LETTERS));
-        ChannelName::new(&self.unique_name(('c', plain(name, &['_'])), id, CHANNEL_BYTES_MAX))
+        ChannelName::new(&self.unique_name('c', plain(name, &['_']), id, CHANNEL_BYTES_MAX))
     }
 
     pub fn handle(&mut self, name: &str, id: &str) -> Result<UserName, Invalid> {
-        UserName::handle(&self.unique_name(('u', plain(name.trim(), &['.', '_'])), (id, ID_LETTERS), HANDLE_BYTES_MAX))
+        UserName::handle(&self.unique_name('u', plain(name.trim(), &['.', '_']), (id, ID_LETTERS), HANDLE_BYTES_MAX))
     }
 }
 

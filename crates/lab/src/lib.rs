@@ -9,6 +9,7 @@
 pub mod bench;
 pub mod company;
 pub mod drill;
+mod http;
 pub mod local;
 
 /// An error message for the user.

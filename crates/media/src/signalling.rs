@@ -1,4 +1,4 @@
-//! The messages on the data channel between a page and its server: JSON, as `docs/build/calls.md` describes it.
+//! The messages on the data channel between a page and its server: JSON, as `docs/integrate/events.md` describes it.
 //!
 //! Each message has a whole state, so none depends on an earlier one.
 

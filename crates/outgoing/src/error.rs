@@ -1,6 +1,8 @@
 //! The reason why a delivery failed, for people and for the retry.
 
+use std::error::Error;
 use std::fmt::Display;
+use std::io;
 use std::time::Duration;
 
 /// A remote server chooses a part of the cause, so its length needs a limit.
@@ -51,22 +53,41 @@ pub struct OutgoingError {
     pub next: Next,
 }
 
-/// Replaces the libraries' words for a connection that the server has closed. A cause with advice of its own stays.
-fn explain_silence(cause: String) -> String {
-    let endings = ["close_notify", "handshake eof", "connection closed", "end of file", "reset by peer", "Broken pipe"];
-    if cause.contains("; ") || !endings.into_iter().any(|words| cause.contains(words)) {
-        return cause;
-    }
+/// The chain of an error's causes, beginning with the error itself. `io::Error::source` would skip the error that it wraps.
+pub(crate) fn causes<'a>(error: &'a (dyn Error + 'static)) -> impl Iterator<Item = &'a (dyn Error + 'static)> {
+    std::iter::successors(Some(error), |&error| match error.downcast_ref().and_then(io::Error::get_ref) {
+        Some(wrapped) => Some(wrapped),
+        None => error.source(),
+    })
+}
 
-    "the server does not answer, and closes the connection; check the server, the address and its port".to_owned()
+pub(crate) fn is_certificate_error(error: &(dyn Error + 'static)) -> bool {
+    causes(error).any(|cause| matches!(cause.downcast_ref(), Some(tokio_rustls::rustls::Error::InvalidCertificate(_))))
+}
+
+fn is_closed_connection(error: &(dyn Error + 'static)) -> bool {
+    use io::ErrorKind::{BrokenPipe, ConnectionReset, UnexpectedEof};
+    error.downcast_ref().is_some_and(hyper::Error::is_incomplete_message)
+        || error
+            .downcast_ref::<io::Error>()
+            .is_some_and(|error| matches!(error.kind(), UnexpectedEof | ConnectionReset | BrokenPipe))
 }
 
 impl OutgoingError {
     /// A fault that may pass.
     pub fn new(host: &str, step: Step, cause: impl Display) -> Self {
-        let cause =
-            explain_silence(cause.to_string()).replace(char::is_control, " ").chars().take(CAUSE_CHARS_MAX).collect();
+        let cause = cause.to_string().replace(char::is_control, " ").chars().take(CAUSE_CHARS_MAX).collect();
         Self { host: host.to_owned(), step, cause, next: Next::Retry(Duration::ZERO) }
+    }
+
+    /// The error of a library, after `context`. A connection that the server has closed gets plain words instead.
+    pub(crate) fn of_connection(host: &str, step: Step, context: &str, error: &(dyn Error + 'static)) -> Self {
+        if causes(error).any(is_closed_connection) {
+            let cause =
+                "the server does not answer, and closes the connection; check the server, the address and its port";
+            return Self::new(host, step, cause);
+        }
+        Self::new(host, step, format!("{context}: {}", causes(error).last().unwrap_or(error)))
     }
 
     #[must_use]

@@ -16,7 +16,7 @@ pub use http::Method;
 pub use proxy::{Proxy, ProxySettings};
 
 use crate::addresses::is_public;
-use crate::error::{Next, OutgoingError, Step};
+use crate::error::{Next, OutgoingError, Step, causes};
 use bytes::Bytes;
 use futures_util::stream::BoxStream;
 use futures_util::{StreamExt, TryStreamExt};
@@ -29,7 +29,6 @@ use hyper_util::rt::{TokioExecutor, TokioTimer};
 use lockstep_net::tls::provider;
 use std::cell::RefCell;
 use std::collections::VecDeque;
-use std::error::Error;
 use std::net::SocketAddr;
 use std::sync::{Arc, OnceLock, PoisonError, RwLock};
 use std::time::{Duration, SystemTime};
@@ -270,7 +269,8 @@ impl Client {
     /// Returns when the head of the final answer has come. The library skips interim answers, such as 100 and 103.
     async fn request(
         &self,
-        (method, url): (Method, &Url),
+        method: Method,
+        url: &Url,
         headers: &[(&str, &str)],
         body: Bytes,
     ) -> Result<http::Response<Body>, OutgoingError> {
@@ -303,9 +303,7 @@ impl Client {
             return Err(OutgoingError::new(&host, Step::Connection, proxy.wants_credentials()));
         }
 
-        let broken = move |error| {
-            OutgoingError::new(&host, Step::Answer, format!("its answer broke off: {}", root_cause(&error)))
-        };
+        let broken = move |error| OutgoingError::of_connection(&host, Step::Answer, "its answer broke off", &error);
         Ok(response.map(|body| body.into_data_stream().map_err(broken).boxed()))
     }
 
@@ -341,7 +339,7 @@ impl Client {
         let host = url.host_str().unwrap_or_default();
         let exchange = async {
             let _permit = self.permits.acquire().await;
-            let (head, mut parts) = self.request((method, &url), headers, body.into()).await?.into_parts();
+            let (head, mut parts) = self.request(method, &url, headers, body.into()).await?.into_parts();
             let mut text = Vec::new();
             while text.len() < bytes_max {
                 match parts.next().await {
@@ -384,14 +382,9 @@ fn retry_after(headers: &HeaderMap) -> Duration {
     Duration::from_secs(seconds.unwrap_or(0).min(RETRY_AFTER_MAX_S))
 }
 
-/// The first cause of an error. The library's own texts only name its step.
-pub(crate) fn root_cause<'e>(error: &'e (dyn Error + 'static)) -> &'e (dyn Error + 'static) {
-    error.source().map_or(error, root_cause)
-}
-
 fn fault_of(host: &str, error: &legacy::Error) -> OutgoingError {
-    let broken = || OutgoingError::new(host, Step::Connection, format!("the connection broke: {}", root_cause(error)));
-    root_cause(error).downcast_ref().cloned().unwrap_or_else(broken)
+    let broken = || OutgoingError::of_connection(host, Step::Connection, "the connection broke", error);
+    causes(error).find_map(|cause| cause.downcast_ref().cloned()).unwrap_or_else(broken)
 }
 
 #[cfg(test)]

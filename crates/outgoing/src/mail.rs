@@ -6,7 +6,7 @@ mod server;
 pub use oauth::OAuthClient;
 pub use server::{Security, Server, SignIn, is_sender};
 
-use crate::error::{Next, OutgoingError, Step};
+use crate::error::{Next, OutgoingError, Step, is_certificate_error};
 use crate::http::Policy;
 use lettre::message::header::{HeaderName, HeaderValue};
 use lettre::message::{Mailbox, MultiPart};
@@ -188,11 +188,11 @@ impl Mailer {
             Some(500..) => fault(Step::Answer, "the server refuses the mail; check mail.from and the receiver")
                 .then(Next::Retry(REFUSAL_PAUSE)),
             Some(_) => fault(Step::Answer, "the server takes no mail at the moment"),
-            // The library has no kinds for these three.
-            None if said.contains("certificate") => fault(
+            None if is_certificate_error(error) => fault(
                 Step::Tls,
                 "the server's certificate is not accepted; check mail.host, or name its authority in outgoing.tls_authority",
             ),
+            // The library has no kinds for these two.
             None if said.contains("STARTTLS") || said.contains("corrupt message") => {
                 fault(Step::Tls, "the server does not offer this kind of TLS; check mail.security and mail.port")
             }

@@ -79,7 +79,7 @@ impl Edits<'_> {
     }
 
     /// Replaces all that stands around `inner`, which begins `skipped` bytes after the start of the element.
-    fn replace_margins(&mut self, range: &Range<usize>, (skipped, inner): (usize, usize), with: &str) {
+    fn replace_margins(&mut self, range: &Range<usize>, skipped: usize, inner: usize, with: &str) {
         let end = range.start + self.source(range).len();
         self.replace(range.start..range.start + skipped, with);
         self.replace(range.start + skipped + inner..end, with);
@@ -92,7 +92,7 @@ impl Edits<'_> {
         let inner = if bare.ends_with(' ') { bare.trim_end() } else { title };
         // A line above `---` is a heading, too. Programs draw such lines without meaning one.
         if source.starts_with('#') && !inner.is_empty() && !source.contains('\n') {
-            self.replace_margins(range, (source.len() - title.len(), inner.len()), "*");
+            self.replace_margins(range, source.len() - title.len(), inner.len(), "*");
             self.is_in_heading = true;
             self.has_deep_heading |= level > HeadingLevel::H1;
         }
@@ -154,7 +154,7 @@ impl Edits<'_> {
             && !self.has_loose_stars
             && !inner.contains('\n')
             && !last_word(before).contains("://")
-            && is_emphasis(before, (stars, inner), self.text.get(range.end..).unwrap_or_default())
+            && is_emphasis(before, stars, inner, self.text.get(range.end..).unwrap_or_default())
     }
 
     fn start(&mut self, tag: Tag<'_>, range: Range<usize>) {
@@ -162,7 +162,7 @@ impl Edits<'_> {
             Tag::Heading { level, .. } => self.heading(level, &range),
             Tag::Strong if self.has_stars(&range, "**") => {
                 let sign = if self.is_in_heading { "" } else { "*" };
-                self.replace_margins(&range, (2, range.len().saturating_sub(4)), sign);
+                self.replace_margins(&range, 2, range.len().saturating_sub(4), sign);
             }
             Tag::Emphasis if self.has_stars(&range, "*") => {
                 self.italics.extend([range.start, range.end - 1].map(|at| (at..at + 1, "_".to_owned())));

@@ -10,6 +10,7 @@ use futures_util::future::join_all;
 use lockstep_actors::Node;
 use lockstep_actors::gateway::NodePort;
 use lockstep_protocol::outlook::FaultTolerance;
+use lockstep_protocol::status::Wait;
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
@@ -33,7 +34,7 @@ pub async fn log_missing_voters(node: Node, key: PeerKey) -> ! {
 }
 
 async fn missing_voters(node: &Node, port: &RequestClient) -> Option<String> {
-    let status = node.status().await.filter(|status| !status.waiting_for.is_empty())?;
+    let status = node.status().await.filter(|status| status.waiting_for != Wait::Nothing)?;
     let view = status.view.filter(|view| view.lists(node.me()))?;
     let others: Vec<_> = view.others(&node.me().voter).collect();
     let reports = join_all(others.iter().map(|peer| port.report(&peer.address))).await;

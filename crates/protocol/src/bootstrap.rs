@@ -247,7 +247,7 @@ impl Machine for Bootstrap {
 
     fn observe(&self, status: &mut NodeStatus) {
         if self.is_asking() {
-            status.waiting_for.clone_from(&self.waiting_for);
+            status.waiting_for = self.waiting_for.clone().into();
         }
     }
 }
@@ -333,7 +333,7 @@ mod tests {
     }
 
     fn waits_for(bootstrap: &Bootstrap) -> String {
-        observed(|status| bootstrap.observe(status)).waiting_for
+        observed(|status| bootstrap.observe(status)).waiting_for.to_string()
     }
 
     const NONE: [&str; 0] = [];

@@ -27,9 +27,9 @@ use crate::log_report::LogReport;
 use crate::machine::{Effects, Input, Machine, Note, Setup, Timing, misrouted};
 use crate::member::Members;
 use crate::message::PeerMessage;
-use crate::operator::{SHUTDOWN_MS, WAITS_FOR_SHUTDOWN};
+use crate::operator::SHUTDOWN_MS;
 use crate::probation;
-use crate::status::NodeStatus;
+use crate::status::{NodeStatus, Wait};
 use crate::view::View;
 use goals::Goals;
 use rollback::RestartWait;
@@ -302,7 +302,7 @@ impl Campaign {
             return Err("the intended primary lacks committed entries");
         }
         let mut staying = run.yes.clone();
-        self.goals.keep_copies((view, &self.me), &mut staying, &run.alive, (self.copies_floor, &self.timing));
+        self.goals.keep_copies(view, &self.me, &mut staying, &run.alive, self.copies_floor, &self.timing);
         staying.extend(view.voters().filter(|peer| self.is_excused(view, peer)).map(|peer| peer.voter));
         if self.goals.reasons.is_empty() && view.voters().all(|peer| staying.contains(&peer.voter)) {
             return Err("too few copies would remain");
@@ -523,10 +523,10 @@ impl Machine for Campaign {
 
     fn observe(&self, status: &mut NodeStatus) {
         if self.keeps_view_until.is_some() {
-            WAITS_FOR_SHUTDOWN.clone_into(&mut status.waiting_for);
+            status.waiting_for = Wait::Shutdown;
         }
-        if self.run.is_some() && status.waiting_for.is_empty() {
-            "a quorum for the next view".clone_into(&mut status.waiting_for);
+        if self.run.is_some() && status.waiting_for == Wait::Nothing {
+            status.waiting_for = Wait::Described("a quorum for the next view".to_owned());
         }
     }
 }

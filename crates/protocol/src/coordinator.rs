@@ -258,7 +258,7 @@ impl Coordinator {
         let disk_level = self.disk_level(now);
         let no_space = |operation: &Operation| disk_level.refusal(|| operation.action.growth());
         let refused =
-            self.queue.on_verdicts((round, verdicts), no_space, now.elapsed.plus(self.timing.lock_timeout_ms), out);
+            self.queue.on_verdicts(round, verdicts, no_space, now.elapsed.plus(self.timing.lock_timeout_ms), out);
         for (pending, verdict) in refused {
             let answer = match verdict {
                 Verdict::Known(outcome, index) => self.answer(Some(outcome), index),

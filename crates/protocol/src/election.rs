@@ -16,7 +16,7 @@ use crate::change::Suspicion;
 use crate::ids::{Address, Millis, NodeId, Now, Peer, ViewNumber, Voter};
 use crate::machine::{Effects, Input, Machine, Note, Setup, Timing, misrouted};
 use crate::message::{PeerMessage, PeerMessage as P};
-use crate::status::NodeStatus;
+use crate::status::{NodeStatus, Wait};
 use crate::view::View;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -362,8 +362,10 @@ impl Machine for Election {
     }
 
     fn observe(&self, status: &mut NodeStatus) {
-        if let (Some(suspicion), true) = (&self.suspected, status.waiting_for.is_empty()) {
-            status.waiting_for = format!("a primary: the last one is suspected ({})", suspicion.sign);
+        if let Some(suspicion) = &self.suspected
+            && status.waiting_for == Wait::Nothing
+        {
+            status.waiting_for = Wait::Described(format!("a primary: the last one is suspected ({})", suspicion.sign));
         }
     }
 }

@@ -109,7 +109,7 @@ mod tests {
         let _hello = newborn.tick(at(0), MachineName::Bootstrap);
         let status = newborn.status();
         assert_eq!(
-            (status.role, status.view, status.waiting_for),
+            (status.role, status.view, status.waiting_for.to_string()),
             (Role::Waiting, None, "an answer from 1".to_owned())
         );
         let last = view(4, 1, &[1, 3], 1);

@@ -9,8 +9,6 @@ use std::collections::BTreeMap;
 
 /// How long a node stays prepared for a shutdown. A forgotten preparation must not prevent failovers for ever.
 pub const SHUTDOWN_MS: u64 = 15 * 60_000;
-/// A prepared node reports this text in `NodeStatus::waiting_for`.
-pub const WAITS_FOR_SHUTDOWN: &str = "a stop; `lockstep prepare-stop --end` takes that back";
 
 /// Every request is idempotent.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -370,7 +370,7 @@ impl Machine for Replica {
             Some(_) => Role::Syncing,
         };
         if status.role == Role::Replica && self.is_behind() {
-            WAITS_WHILE_BEHIND.clone_into(&mut status.waiting_for);
+            status.waiting_for = WAITS_WHILE_BEHIND.to_owned().into();
         }
     }
 }

@@ -35,20 +35,101 @@ pub struct PeerStatus {
     pub heard_at: Millis,
 }
 
+/// The step of a join. It travels as its name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "&str")]
+pub enum SyncPhase {
+    /// Only at the source.
+    Beginning,
+    Snapshot,
+    Entries,
+    /// Only at the source, during a probation.
+    Learning,
+    Ending,
+}
+
+impl SyncPhase {
+    const ALL: [Self; 5] = [Self::Beginning, Self::Snapshot, Self::Entries, Self::Learning, Self::Ending];
+    /// The machine-readable names, in the order of the phases.
+    pub const NAMES: [&str; 5] = ["beginning", "snapshot", "entries", "learning", "ending"];
+
+    pub fn name(self) -> &'static str {
+        Self::NAMES[self as usize]
+    }
+}
+
+impl From<SyncPhase> for &str {
+    fn from(phase: SyncPhase) -> Self {
+        phase.name()
+    }
+}
+
+impl TryFrom<String> for SyncPhase {
+    type Error = &'static str;
+
+    fn try_from(name: String) -> Result<Self, Self::Error> {
+        Self::ALL.into_iter().find(|phase| phase.name() == name).ok_or("an unknown phase of a join")
+    }
+}
+
 /// A running join, as its source or its joiner sees it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SyncStatus {
     pub session: SessionId,
     /// The joiner.
     pub node: NodeId,
-    /// `snapshot`, `entries` or `ending`. At the source also `beginning`, or `learning` during a probation.
-    pub phase: String,
+    pub phase: SyncPhase,
     /// Bytes of the snapshot that were sent or received. The source counts a repeated chunk again.
     pub bytes: u64,
     /// The estimated size of the snapshot. It is 0 at the joiner, without a snapshot, or if the size is unknown.
     pub bytes_total: u64,
     /// The last entry that the joiner is known to have.
     pub index: Index,
+}
+
+/// What a node waits for. `Display` completes the sentence "The node waits for ...".
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "String", into = "String")]
+pub enum Wait {
+    #[default]
+    Nothing,
+    /// The node is prepared for a shutdown, and begins no view change.
+    Shutdown,
+    /// Any other cause, in words that only people read.
+    Described(String),
+}
+
+/// The form in which [`Wait::Shutdown`] travels. Other releases look for it, so it never changes.
+const SHUTDOWN_ON_WIRE: &str = "a stop; `lockstep prepare-stop --end` takes that back";
+
+impl From<String> for Wait {
+    fn from(text: String) -> Self {
+        match text.as_str() {
+            "" => Self::Nothing,
+            SHUTDOWN_ON_WIRE => Self::Shutdown,
+            _ => Self::Described(text),
+        }
+    }
+}
+
+impl From<Wait> for String {
+    fn from(wait: Wait) -> Self {
+        match wait {
+            Wait::Nothing => Self::new(),
+            Wait::Shutdown => SHUTDOWN_ON_WIRE.to_owned(),
+            Wait::Described(words) => words,
+        }
+    }
+}
+
+impl std::fmt::Display for Wait {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(match self {
+            Self::Nothing => "",
+            Self::Shutdown => "a shutdown, which `lockstep prepare-stop --end` cancels",
+            Self::Described(words) => words,
+        })
+    }
 }
 
 /// One node, as it sees itself.
@@ -72,8 +153,8 @@ pub struct NodeStatus {
     pub reads_waiting: u64,
     pub locks_held: u64,
     pub locks_waiting: u64,
-    /// A text for operators that says why the node waits, or empty. A serving primary may also wait, for a next view.
-    pub waiting_for: String,
+    /// A serving primary may also wait, for a next view.
+    pub waiting_for: Wait,
     /// Counters for this node's metrics. They are zero in a status that came from another process.
     #[serde(skip)]
     pub tally: Tally,
@@ -113,6 +194,13 @@ mod as_pairs {
 mod tests {
     use super::*;
     use crate::testing::{node, view, witness};
+
+    #[test]
+    fn r32_a_prepared_shutdown_travels_as_release_6_sends_it() {
+        let sent = postcard::to_vec("a stop; `lockstep prepare-stop --end` takes that back").expect("encodes");
+        assert_eq!(postcard::from_bytes::<Wait>(&sent).expect("decodes"), Wait::Shutdown);
+        assert_eq!(postcard::to_vec(&Wait::Shutdown).expect("encodes"), sent);
+    }
 
     #[test]
     fn a_status_survives_serialization() {

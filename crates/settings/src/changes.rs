@@ -161,7 +161,15 @@ mod tests {
 
     #[test]
     fn a_file_that_cannot_be_edited_names_the_key() {
-        let error = edited("[a]\nc = info", 1).expect_err("it is not TOML").to_string();
-        assert!(error.contains("`a.b` cannot be changed"), "{error}");
+        for broken in ["[a]\nc = info", "[a"] {
+            let error = edited(broken, 1).expect_err("it is not TOML").to_string();
+            assert!(error.contains("`a.b` cannot be changed"), "{error}");
+        }
+    }
+
+    #[test]
+    fn a_file_with_only_a_comment_keeps_it() {
+        let text = edited("# é", 1).expect("TOML").expect("a change");
+        assert!(text.lines().any(|line| line == "# é") && text.contains("[a]\nb = 1\n"), "{text:?}");
     }
 }

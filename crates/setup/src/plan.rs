@@ -77,7 +77,7 @@ impl Plan {
 
     fn first(folder: Folder) -> Result<Self, SetupError> {
         folder.require_empty()?;
-        Ok(Self::fresh(folder, &Keys::generate()?, (1, None)))
+        Ok(Self::fresh(folder, &Keys::generate()?, 1, None))
     }
 
     /// Takes the settings of another machine, with copies of their files.
@@ -120,7 +120,7 @@ impl Plan {
         })
     }
 
-    pub(crate) fn fresh(folder: Folder, keys: &Keys, (number, only): (u32, Option<Part>)) -> Self {
+    pub(crate) fn fresh(folder: Folder, keys: &Keys, number: u32, only: Option<Part>) -> Self {
         let files = vec![(AUTHORITY_KEY.to_owned(), keys.signer.key.clone())];
         let signer = keys.signer.clone();
         let mut plan = Self { folder, changes: Changes::default(), losses: Vec::new(), files, signer };

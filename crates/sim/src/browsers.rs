@@ -70,7 +70,7 @@ impl Browser {
         is_partial
     }
 
-    /// As `docs/build/changes.md` tells clients.
+    /// As `docs/integrate/events.md` tells clients.
     fn merge(&mut self, Unread { since, extent, page, inbox }: Unread) {
         let shown = &mut self.shown;
         let with_key = |own: OwnConversation| (own.listed.conversation.channel.name.clone(), own);
@@ -129,14 +129,14 @@ impl Browsers {
             let place = format!("seed {}, write {now}, {user}", self.seed);
             let mut fresh = Browser::default();
             fresh.ask(plain, user, &people);
-            compare_with_reads(&fresh.shown, (plain, &assisted), user, &place);
+            compare_with_reads(&fresh.shown, plain, &assisted, user, &place);
 
             for (key, own) in &fresh.shown.conversations {
                 let has_moved =
                     browsers[0].shown.conversations.get(key).is_some_and(|old| position(old) != position(own));
                 assert!(!has_moved || own.read_revision > highest_before, "{place}: {key} has an old revision");
                 self.highest_revision = self.highest_revision.max(own.read_revision);
-                self.kept_pages.check((plain, &assisted), user, KeptPages::query(now, key.clone(), user), &place);
+                self.kept_pages.check(plain, &assisted, user, KeptPages::query(now, key.clone(), user), &place);
             }
 
             for (browser, period) in browsers.iter_mut().zip(PERIODS) {
@@ -154,7 +154,7 @@ fn position(own: &OwnConversation) -> Option<Timestamp> {
 }
 
 /// The models check these reads without a memo.
-fn compare_with_reads(whole: &Shown, (plain, assisted): (&dyn ReadKv, &Assisted<'_>), user: &UserName, place: &str) {
+fn compare_with_reads(whole: &Shown, plain: &dyn ReadKv, assisted: &Assisted<'_>, user: &UserName, place: &str) {
     let listed = Vec::from_iter(whole.conversations.values().map(|own| own.listed.clone()));
     assert_eq!(listed, read(plain, user, ReadJoined { user: user.clone() }), "{place}");
     assert_eq!(whole.inbox, read(plain, user, ReadSummary { user: user.clone() }), "{place}");

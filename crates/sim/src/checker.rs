@@ -141,7 +141,7 @@ impl Checker {
                 self.keys.expire(*expire_keys_before);
                 operations
                     .iter()
-                    .try_for_each(|logged| self.take_operation((entry.index, *keys_at), logged, outcomes.next()))
+                    .try_for_each(|logged| self.take_operation(entry.index, *keys_at, logged, outcomes.next()))
             }
             Batch::Abort { keys, keys_at } => keys.iter().try_for_each(|(owner, _)| {
                 self.keys.decided(owner, Fate { index: entry.index, at: *keys_at, effect: false })
@@ -173,7 +173,8 @@ impl Checker {
     /// `outcome` is that of the reference, if the run has one.
     fn take_operation(
         &mut self,
-        (index, keys_at): (Index, Timestamp),
+        index: Index,
+        keys_at: Timestamp,
         logged: &LoggedOperation,
         outcome: Option<Outcome>,
     ) -> Checked {
@@ -249,7 +250,7 @@ impl Checker {
                 self.keys.check_aborted(&operation.owner)
             }
             (Asked::Write { operation, floor }, Answer::Written(outcome, receipt)) => {
-                self.written((operation, *floor), outcome, *receipt)
+                self.written(operation, *floor, outcome, *receipt)
             }
             (Asked::Read { query, floor }, Answer::Read(found, receipt)) => self.found(query, *floor, found, *receipt),
             (Asked::Write { operation, floor }, Answer::Failed(error)) => self.write_failed(operation, *floor, error),
@@ -281,12 +282,7 @@ impl Checker {
 
     /// Whether an answer matches the effect of the write. The answer is only the id if the author is no longer a
     /// member, or if the message has expired.
-    fn answer_matches(
-        &self,
-        (user, floor): (&UserName, Index),
-        outcome: &Outcome,
-        (index, did): (Index, &Outcome),
-    ) -> bool {
+    fn answer_matches(&self, user: &UserName, floor: Index, outcome: &Outcome, index: Index, did: &Outcome) -> bool {
         let access = &self.oracle.access;
         match did.message() {
             // A repeated request shows a later state of the message, which only the oracle follows.
@@ -327,7 +323,7 @@ impl Checker {
             && Some(shown.created_at) <= reused_at
     }
 
-    fn written(&mut self, (operation, floor): (&Operation, Index), outcome: &Outcome, receipt: Receipt) -> Checked {
+    fn written(&mut self, operation: &Operation, floor: Index, outcome: &Outcome, receipt: Receipt) -> Checked {
         let key = &operation.owner.key;
         let now = self.floor;
         if let Some(write) = self.writes.get_mut(&operation.owner) {
@@ -345,7 +341,7 @@ impl Checker {
             format!("key {key:?} is acknowledged for a request that reused it")
         })?;
         require(
-            self.answer_matches((&operation.owner.user, floor), outcome, (*index, expected)),
+            self.answer_matches(&operation.owner.user, floor, outcome, *index, expected),
             Invariant::WrongAnswer,
             || format!("key {key:?} is answered with {outcome:?}, and did {expected:?}; slot {floor} was known before"),
         )?;
@@ -436,7 +432,7 @@ impl Checker {
             }
             OperationError::Refused(refusal) => {
                 !access.explains(refusal, caller, floor)
-                    && !self.oracle.uploads.explain(refusal, (&caller.user, query), floor, access)
+                    && !self.oracle.uploads.explain(refusal, &caller.user, query, floor, access)
             }
             OperationError::NotPrimary { .. }
             | OperationError::TooFewReplicas { .. }

@@ -167,7 +167,7 @@ impl Checker {
     }
 
     /// Checks a gateway's decision to show or hide an event. The gateway read the user's conversations at `as_of`.
-    pub(super) fn shown_event(&self, (user, as_of): (&UserName, Index), item: &FeedEvent, is_shown: bool) -> Checked {
+    pub(super) fn shown_event(&self, user: &UserName, as_of: Index, item: &FeedEvent, is_shown: bool) -> Checked {
         let change = &item.event.change;
         let is_news = item.id.index > as_of;
         let until = if is_news { item.id.sort_key() } else { (as_of, u32::MAX) };

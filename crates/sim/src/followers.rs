@@ -214,7 +214,7 @@ impl World {
         });
         let is_shown = private.admits(item.id.index, &item.event.change);
         self.coverage.add_if(!is_shown, Case::EventsHidden);
-        self.checker.shown_event((user, *as_of), item, is_shown)
+        self.checker.shown_event(user, *as_of, item, is_shown)
     }
 
     /// Checks a `reset`. It is allowed if the client's events are gone, or if no node could confirm its position for a

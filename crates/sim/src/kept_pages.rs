@@ -32,7 +32,8 @@ impl KeptPages {
 
     pub(crate) fn check(
         &mut self,
-        (plain, assisted): (&dyn ReadKv, &dyn ReadKv),
+        plain: &dyn ReadKv,
+        assisted: &dyn ReadKv,
         user: &UserName,
         query: PageQuery,
         place: &str,

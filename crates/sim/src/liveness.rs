@@ -24,6 +24,7 @@ use super::world::{Event, World};
 use fastrand::Rng;
 use lockstep_protocol::ids::{Address, ViewNumber, Voter};
 use lockstep_protocol::invariant::{Checked, Invariant, Violation, require};
+use lockstep_protocol::status::Wait;
 use lockstep_protocol::view::View;
 use std::collections::BTreeSet;
 
@@ -358,9 +359,13 @@ impl World {
         let status = process.status();
         let view = process.known.view;
         let serving = if status.serving.is_some() { ", serves" } else { "" };
-        let sync = status.sync.map_or(String::new(), |sync| format!(", {} of the join of {}", sync.phase, sync.node));
-        let waits =
-            if status.waiting_for.is_empty() { String::new() } else { format!(", waits for {}", status.waiting_for) };
+        let sync =
+            status.sync.map_or(String::new(), |sync| format!(", {} of the join of {}", sync.phase.name(), sync.node));
+        let waits = if status.waiting_for == Wait::Nothing {
+            String::new()
+        } else {
+            format!(", waits for {}", status.waiting_for)
+        };
         format!(
             "{} is {:?} in view {view}{serving}{sync}{waits}, {} writes wait, {} locks held, {} waited for",
             node.me.voter, status.role, status.writes_waiting, status.locks_held, status.locks_waiting

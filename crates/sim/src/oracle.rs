@@ -226,14 +226,14 @@ impl Oracle {
             Action::Star(Star { id }) => self.star(index, *id, user, true),
             Action::Unstar(Unstar { id }) => self.star(index, *id, user, false),
             Action::ChangeStar(change) => self.change_star(index, user, change),
-            Action::EditMessage(edit) => self.edit((index, logged), edit.id, Some(edit)),
+            Action::EditMessage(edit) => self.edit(index, logged, edit.id, Some(edit)),
             Action::RichEdit(rich) => self.rich_edit(index, logged, rich),
             action @ (Action::MarkThreadRead(_)
             | Action::FollowThread(_)
             | Action::SetLevel(_)
             | Action::MarkItems(_)) => done_if(self.change_inbox((index, logged.at), user, action)),
             Action::React(react) => self.react(index, user, react),
-            Action::DeleteMessage(DeleteMessage { id }) => self.edit((index, logged), *id, None),
+            Action::DeleteMessage(DeleteMessage { id }) => self.edit(index, logged, *id, None),
             Action::CreateChannel(CreateChannel { channel }) => self.create_channel(index, logged, channel),
             Action::RemoveChannel(RemoveChannel { channel }) => Some(self.remove_channel(index, channel, user)),
             Action::CloseCluster(_) => Some(self.close(index, logged.at)),
@@ -249,7 +249,7 @@ impl Oracle {
             Action::ExpireAt(ExpireAt { channel, now }) => self.expire(index, logged.at, channel, Some(*now)),
             Action::BeginFile(begun) => done_if(
                 self.may_write(&begun.channel, user, index)
-                    && self.uploads.begin((index, FileId(logged.at)), user, begun),
+                    && self.uploads.begin(index, FileId(logged.at), user, begun),
             ),
             Action::AddPart(added) => done_if(self.uploads.add(index, user, added, &self.access)),
             Action::SealFile(seal) => done_if(self.uploads.seal(index, user, seal, &self.access)),
@@ -289,7 +289,7 @@ impl Oracle {
     }
 
     fn rich_edit(&mut self, index: Index, logged: &LoggedOperation, rich: &RichEdit) -> Option<Outcome> {
-        let outcome = self.edit((index, logged), rich.edit.id, Some(&rich.edit))?;
+        let outcome = self.edit(index, logged, rich.edit.id, Some(&rich.edit))?;
         if outcome != Outcome::Aborted {
             self.call_after_edit((index, logged.at), rich.edit.id, &rich.mentions)?;
         }
@@ -562,7 +562,7 @@ impl Oracle {
                 PostPart::Next(_) | PostPart::SourceText(_) | PostPart::Forward(_) | PostPart::Call(_) => return None,
                 PostPart::Poll(_) | PostPart::Stream(_) | PostPart::Via(_) | PostPart::Once(_) => return None,
                 PostPart::Extras(added) => extras = Some(added.clone()),
-                PostPart::Files(ids) => match self.uploads.take(index, (channel, &logged.operation.owner.user), ids) {
+                PostPart::Files(ids) => match self.uploads.take(index, channel, &logged.operation.owner.user, ids) {
                     Some(taken) => files = taken,
                     None => return Some(Outcome::Aborted),
                 },
@@ -576,7 +576,7 @@ impl Oracle {
                 }
             }
         }
-        mentions.retain(|user| self.can_be_named(user, (&logged.operation.owner.user, channel), index));
+        mentions.retain(|user| self.can_be_named(user, &logged.operation.owner.user, channel, index));
         let is_first = self.create(index, channel, logged);
         let (id, channel, user, text) = (logged.at, channel.clone(), logged.operation.owner.user.clone(), text.clone());
         let message = Message { id, channel, user, text, starred_by: Vec::new() };
@@ -602,7 +602,7 @@ impl Oracle {
         let notes = posted.notes_at(index);
         let is_new = self.messages.insert(id, posted).is_none();
         if let Some((first, _)) = thread {
-            self.add_reply(index, first, (id, posted_at.unwrap_or(id)))?;
+            self.add_reply(index, first, id, posted_at.unwrap_or(id))?;
         }
         self.change = Some(Change::MessagePosted { channel: message.channel.clone(), is_first });
         // The stories of `stage.rs` test the protocol alone, and mostly post to a store whose version was never raised.
@@ -655,7 +655,8 @@ impl Oracle {
     /// An author changes the text, or a message is deleted.
     fn edit(
         &mut self,
-        (index, logged): (Index, &LoggedOperation),
+        index: Index,
+        logged: &LoggedOperation,
         id: Timestamp,
         edit: Option<&EditMessage>,
     ) -> Option<Outcome> {
@@ -699,7 +700,7 @@ impl Oracle {
         Some(outcome)
     }
 
-    fn add_reply(&mut self, index: Index, first: Timestamp, (id, posted_at): (Timestamp, Timestamp)) -> Option<()> {
+    fn add_reply(&mut self, index: Index, first: Timestamp, id: Timestamp, posted_at: Timestamp) -> Option<()> {
         self.messages.get_mut(&first)?.replies.push((index, posted_at));
         self.count_deleted_replies(index, first, 0)?;
         self.follow_after_reply(index, id)

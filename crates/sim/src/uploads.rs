@@ -81,7 +81,7 @@ impl Uploads {
     }
 
     /// Begins an upload. Returns false if the quota does not allow it.
-    pub fn begin(&mut self, (index, id): (Index, FileId), user: &UserName, begun: &BeginFile) -> bool {
+    pub fn begin(&mut self, index: Index, id: FileId, user: &UserName, begun: &BeginFile) -> bool {
         let BeginFile { channel, info, bytes_max } = begun;
         if self.bytes(index) + u64::from(info.bytes) > *bytes_max {
             return false;
@@ -161,12 +161,7 @@ impl Uploads {
     }
 
     /// Attaches files to a message. `None` if one of them cannot be attached.
-    pub fn take(
-        &mut self,
-        index: Index,
-        (channel, user): (&ChannelName, &UserName),
-        ids: &[FileId],
-    ) -> Option<Vec<File>> {
+    pub fn take(&mut self, index: Index, channel: &ChannelName, user: &UserName, ids: &[FileId]) -> Option<Vec<File>> {
         let may = |upload: &&Upload| {
             upload.is_there(index)
                 && (&upload.channel, &upload.user) == (channel, user)
@@ -210,7 +205,8 @@ impl Uploads {
     pub fn explain(
         &self,
         refusal: &Refusal,
-        (user, query): (&UserName, Option<&Query>),
+        user: &UserName,
+        query: Option<&Query>,
         floor: Index,
         access: &Access,
     ) -> bool {
@@ -278,7 +274,7 @@ mod tests {
         let (name, kind) = (FileName::new("a.pdf").expect("a name"), MimeType::new("application/pdf").expect("a kind"));
         let info = FileInfo { name, kind, bytes: 2, pixels: None }.into();
         let begun = BeginFile { channel: ChannelName::new("general").expect("a name"), info, bytes_max: 9 };
-        assert!(uploads.begin((Index(1), FileId(id)), &ada, &begun));
+        assert!(uploads.begin(Index(1), FileId(id), &ada, &begun));
         assert!(uploads.add(
             Index(2),
             &ada,
@@ -286,7 +282,7 @@ mod tests {
             &access
         ));
         let explains = |user, query: Option<Query>, floor| {
-            uploads.explain(&Refusal::FileNotFound(FileId(id)), (user, query.as_ref()), Index(floor), &access)
+            uploads.explain(&Refusal::FileNotFound(FileId(id)), user, query.as_ref(), Index(floor), &access)
         };
         assert!(explains(&ada, None, 0) && !explains(&ada, None, 1) && explains(&bob, None, 1));
         assert!(!explains(&bob, Some(Query::File(ReadFile { id: FileId(id) })), 2));

@@ -348,7 +348,7 @@ impl World {
             if self.dies_now(node) {
                 return Ok(());
             }
-            self.perform((node, executor), effect)?;
+            self.perform(node, executor, effect)?;
             let has_more = self.nodes[node].process.as_ref().is_some_and(|process| process.has_work(executor));
             if has_more && self.is_preempted(node, executor) {
                 return Ok(());
@@ -401,10 +401,10 @@ impl World {
         effects == 0
     }
 
-    fn perform(&mut self, (node, executor): (usize, Executor), effect: Effect) -> Checked {
+    fn perform(&mut self, node: usize, executor: Executor, effect: Effect) -> Checked {
         let Node { me, process: Some(process), .. } = &mut self.nodes[node] else { return Ok(()) };
         match effect {
-            Effect::Send { to, message } => self.send((node, executor), &to, message)?,
+            Effect::Send { to, message } => self.send(node, executor, &to, message)?,
             Effect::Tell(note) => {
                 self.count_note(&note);
                 if let Note::Behind { .. } = note {
@@ -453,7 +453,7 @@ impl World {
         self.schedule_turn(node);
     }
 
-    fn send(&mut self, (node, executor): (usize, Executor), to: &Address, message: PeerMessage) -> Checked {
+    fn send(&mut self, node: usize, executor: Executor, to: &Address, message: PeerMessage) -> Checked {
         self.counts.packets += 1;
         self.observer().sent(node, &message)?;
         let voter = &self.nodes[node].me.voter;

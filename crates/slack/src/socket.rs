@@ -85,7 +85,7 @@ pub async fn open(
     if is_app && let Some(client) = caller.client_key() {
         api.spawn_for(client, AppSocket::new(api, &me, writer, budget.claim(0)).serve(reader, events));
     } else {
-        start(api, request, (me, caller, kind), (writer, reader), (events, budget));
+        start(api, request, me, caller, kind, (writer, reader), (events, budget));
     }
     Ok(response)
 }
@@ -93,13 +93,15 @@ pub async fn open(
 fn start(
     api: &Api,
     request: &HttpRequest,
-    (me, caller, kind): (UserName, Caller<'static>, Kind),
+    me: UserName,
+    caller: Caller<'static>,
+    kind: Kind,
     (writer, reader): (Writer, Reader),
     (events, budget): (Subscription, Budget),
 ) {
     let (posts, queue) = queue::channel(POSTS_BYTES_MAX);
     let client = caller.client_key().unwrap_or_else(|| client_key(api, request));
-    api.spawn_for(client.clone(), post_all(api.clone(), (caller, me.clone(), client.clone()), queue, writer.clone()));
+    api.spawn_for(client.clone(), post_all(api.clone(), caller, me.clone(), client.clone(), queue, writer.clone()));
     let envelopes = (kind == Kind::App).then(|| Envelopes::new(me.clone()));
     let socket = Socket { api: api.clone(), me, writer, events, envelopes, posts, budget };
     api.spawn_for(client, socket.serve(reader));
@@ -124,7 +126,9 @@ const ID_BYTES_MAX: usize = 1 << 10;
 /// Posts the messages of one client, one after the other, so that they keep their order.
 async fn post_all(
     api: Api,
-    (caller, me, client): (Caller<'static>, UserName, ClientKey),
+    caller: Caller<'static>,
+    me: UserName,
+    client: ClientKey,
     mut queue: queue::Receiver<(String, Claim)>,
     writer: Writer,
 ) {
@@ -135,7 +139,7 @@ async fn post_all(
             .and_then(|id| json_guard::tree(id.get()))
             .unwrap_or_default();
         let posted =
-            PanicBoundary::Request.try_around(pin!(post(&api, (&caller, &me, &client), &text, claim.budget()))).await;
+            PanicBoundary::Request.try_around(pin!(post(&api, &caller, &me, &client, &text, claim.budget()))).await;
         let answer = match posted {
             Ok(json) => {
                 json!({ "ok": true, "reply_to": id, "ts": json["ts"], "text": json["message"]["text"] })
@@ -150,7 +154,9 @@ async fn post_all(
 
 async fn post(
     api: &Api,
-    (caller, me, client): (&Caller<'static>, &UserName, &ClientKey),
+    caller: &Caller<'static>,
+    me: &UserName,
+    client: &ClientKey,
     text: &str,
     budget: &Budget,
 ) -> Answer {

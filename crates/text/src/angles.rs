@@ -22,9 +22,9 @@ pub fn angle(text: &str) -> Option<Angle<'_>> {
     let target = unescaped(target);
     let shown = unescaped(label);
     let span = match target.split_at_checked(1)? {
-        ("@", id) => named(SpanKind::Mention, ('U', '@'), id, &shown),
+        ("@", id) => named(SpanKind::Mention, 'U', '@', id, &shown),
         ("#", id) if is_private(id) => Some(Span::new(SpanKind::Channel, signed('#', &shown, "private-channel"), id)),
-        ("#", id) => named(SpanKind::Channel, ('C', '#'), id, &shown),
+        ("#", id) => named(SpanKind::Channel, 'C', '#', id, &shown),
         ("!", command) => special(command, &shown),
         _ => address(&target, &shown),
     };
@@ -46,7 +46,7 @@ fn is_private(id: &str) -> bool {
 }
 
 /// Programs also put the name itself in the place of the id.
-fn named(kind: SpanKind, (letter, sign): (char, char), id: &str, label: &str) -> Option<Span> {
+fn named(kind: SpanKind, letter: char, sign: char, id: &str, label: &str) -> Option<Span> {
     let is_name =
         |name: &str, is_allowed: fn(u8) -> bool| (1..=NAME_MAX).contains(&name.len()) && name.bytes().all(is_allowed);
     match ids::name(letter, id).filter(|name| is_name(name, |byte| byte.is_ascii_graphic())) {

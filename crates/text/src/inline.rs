@@ -161,7 +161,7 @@ fn opens(before: char, signs: &str, after: char) -> bool {
 }
 
 /// Whether people would see `inner` emphasized, if it stood in these signs between these texts.
-pub fn is_emphasis(before: &str, (signs, inner): (&str, &str), behind: &str) -> bool {
+pub fn is_emphasis(before: &str, signs: &str, inner: &str, behind: &str) -> bool {
     opens(last(before), signs, first(inner)) && !is_of_word(first(behind))
 }
 

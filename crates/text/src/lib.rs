@@ -1,6 +1,6 @@
 //! The meaning of a stored text. Mentions, search, Slack's API and the terminal all read it through [`parse`].
 //!
-//! The markup is Slack's, with the Markdown that people type out of habit: see `docs/use/formatting.md`. The parser runs
+//! The markup is Slack's, with the Markdown that people type out of habit: see `docs/use/writing.md`. The parser runs
 //! in linear time, and its depth of calls does not depend on the input.
 //!
 //! The web page has the same parser in `crates/web/app/text`, file by file. `tests/cases.json` and a random test compare them.

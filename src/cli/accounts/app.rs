@@ -5,7 +5,7 @@ use super::target::{Output, Target};
 use crate::cli::common::confirmation::Confirmation;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::requests::refusal;
-use crate::cli::common::terminal::{counted, field, moment, print};
+use crate::cli::common::terminal::{counted, moment, print, safe};
 use crate::cli::common::{CommandError, block_on};
 use crate::settings::read_text;
 use clap::{Args, Subcommand};
@@ -17,12 +17,12 @@ use lockstep_console::output::complain;
 use lockstep_gateway::json::accounts::ReachJson;
 use lockstep_protocol::feed::Position;
 use lockstep_protocol::operation::Answer;
-use lockstep_slack::apps::admin::described;
+use lockstep_slack::apps::admin::{AppJson, described};
 use lockstep_slack::apps::app::{App as KnownApp, Credentials, NO_TOKEN};
 use lockstep_slack::apps::manifest::Draft;
 use lockstep_slack::apps::rights::{AppRights, is_limited};
 use lockstep_slack::apps::settings::{Command, Settings};
-use serde_json::{Value, json};
+use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
@@ -163,7 +163,7 @@ pub fn run(App { what, confirmation, target }: &App) -> Result<ExitCode, Command
             AppCommand::Add { name, flags } => add(operator, name.as_deref(), flags).await,
             AppCommand::List => {
                 let apps = operator.read(ReadApps::All).await?;
-                let all = Vec::from_iter(described(&operator.service(), apps).await?.iter().map(|app| json!(app)));
+                let all = described(&operator.service(), apps).await?;
                 Ok((json!({ "apps": all }), all.iter().map(line).collect()))
             }
             AppCommand::Change { app, flags } => {
@@ -253,34 +253,38 @@ async fn with_secrets(
     operator.write(if is_limited { Action::from(LimitApp { change: change.into() }) } else { change.into() }).await?;
     let mut answer = json!(shown);
     answer["name"] = json!(name);
-    let names = ["bot_token", "app_token", "signing_secret", "verification_token", "api_url"];
-    let lines = names.map(|name| format!("SLACK_{}={}", name.to_uppercase(), field(&answer, name)));
-    Ok((answer, lines.into()))
+    let Credentials { bot_token, app_token, signing_secret, verification_token, api_url } = shown;
+    let lines = vec![
+        format!("SLACK_BOT_TOKEN={bot_token}"),
+        format!("SLACK_APP_TOKEN={app_token}"),
+        format!("SLACK_SIGNING_SECRET={signing_secret}"),
+        format!("SLACK_VERIFICATION_TOKEN={verification_token}"),
+        format!("SLACK_API_URL={}", safe(&api_url)),
+    ];
+    Ok((answer, lines))
 }
 
-fn line(app: &Value) -> String {
-    let settings = &app["settings"];
-    let trouble = &app["trouble"];
-    let way = if settings["url"].is_null() { "Socket Mode".to_owned() } else { field(settings, "url") };
-    let mut parts = vec![field(app, "name"), way];
-    parts.extend(settings["events_url"].is_string().then(|| format!("(events: {})", field(settings, "events_url"))));
-    parts.extend(settings["commands"].as_array().into_iter().flatten().map(|command| {
-        // `app allow` allows these addresses, too.
-        let address = if command["url"].is_string() { format!(" ({})", field(command, "url")) } else { String::new() };
-        field(command, "command") + &address
+fn line(app: &AppJson) -> String {
+    let settings = &app.settings;
+    let mut parts = vec![app.name.clone(), settings.url.as_deref().unwrap_or("Socket Mode").to_owned()];
+    parts.extend(settings.events_url.as_ref().map(|url| format!("(events: {url})")));
+    // `app allow` allows the URLs of commands, too.
+    parts.extend(settings.commands.iter().map(|Command { command, url, .. }| match url {
+        Some(url) => format!("{command} ({url})"),
+        None => command.clone(),
     }));
-    parts.extend((app["reach"] == "invited").then(|| "(only where invited)".to_owned()));
-    parts.extend((app["reads_messages"] == false).then(|| "(reads no messages)".to_owned()));
-    parts.extend((app["guests"] == false).then(|| "(not for guests)".to_owned()));
-    if app["active"] == false {
+    parts.extend((app.reach == Some(ReachJson::Invited)).then(|| "(only where invited)".to_owned()));
+    parts.extend((!app.reads_messages).then(|| "(reads no messages)".to_owned()));
+    parts.extend((!app.guests).then(|| "(not for guests)".to_owned()));
+
+    if !app.active {
         parts.push(format!("STOPPED: {NO_TOKEN}"));
-    } else if let Some(at) = trouble["at"].as_str() {
-        parts.push(format!("FAILS since {}: {}", moment(at), field(trouble, "cause")));
+    } else if let Some(error) = &app.trouble {
+        parts.push(format!("FAILS since {}: {}", moment(error.at), error.cause));
     }
-    parts.extend(app["gap_at"].as_str().map(|at| format!("(missed events before {})", moment(at))));
-    let given_up = &app["given_up"];
-    parts.extend(given_up["at"].as_str().map(|at| {
-        format!("(events given up: {}, the last at {}: {})", given_up["count"], moment(at), field(given_up, "cause"))
-    }));
-    parts.join("  ")
+    parts.extend(app.gap_at.map(|at| format!("(missed events before {})", moment(at))));
+    if let Some(events) = &app.given_up {
+        parts.push(format!("(events given up: {}, the last at {}: {})", events.count, moment(events.at), events.cause));
+    }
+    safe(&parts.join("  "))
 }

@@ -1,17 +1,16 @@
-//! `lockstep audit`: the audit trail.
+//! `lockstep audit`: the audit log.
 
-use super::lines::rows;
 use super::lookup::parse_handle;
 use super::target::Target;
-use crate::cli::common::terminal::{field, join_non_empty, moment, print};
+use crate::cli::common::terminal::{moment, print, safe};
 use crate::cli::common::{CommandError, block_on};
 use clap::Args;
-use lockstep_api::v1::audit::{AuditList, Moment, Types};
+use lockstep_api::v1::audit::{AuditList, DetailsJson, EntryJson, Moment, Types};
 use lockstep_console::output::complain;
 use lockstep_gateway::endpoint::parameters::Value as _;
 use lockstep_gateway::service::audit::Filter;
 use lockstep_protocol::ids::Timestamp;
-use serde_json::{Value, json};
+use serde_json::json;
 use std::process::ExitCode;
 
 #[derive(Debug, Args)]
@@ -42,7 +41,7 @@ pub(super) fn time(typed: &str) -> Result<Timestamp, String> {
     Moment::parse("the time", typed).map(|moment| moment.0).map_err(|error| error.detail())
 }
 
-/// Shows the audit trail, the newest entry last.
+/// Shows the audit log, the newest entry last.
 pub fn audit(arguments: &Audit) -> Result<ExitCode, CommandError> {
     let Audit { limit, all, user, types, since, until, target } = arguments;
     let user = user.as_deref().map(parse_handle).transpose()?;
@@ -58,17 +57,17 @@ pub fn audit(arguments: &Audit) -> Result<ExitCode, CommandError> {
             "lockstep: no entry fits. `lockstep user list` shows the handles, and `lockstep audit --json` the types",
         );
     }
-    let page = json!(AuditList::from(&found));
-    let mut lines = rows(&page["entries"], entry_line);
-    lines.reverse();
-    print(target.json, &page, lines);
+    let list = AuditList::from(&found);
+    print(target.json, &json!(list), list.entries.iter().rev().map(entry_line));
     Ok(ExitCode::SUCCESS)
 }
 
-fn entry_line(entry: &Value) -> String {
-    let what = field(entry, "type").replace('_', " ");
-    let about = ["user", "channel", "name", "token", "message", "address"].map(|name| field(entry, name));
-    let days = entry["retention_days"].as_u64().map(|days| format!("{days} days"));
-    let about = join_non_empty(about.into_iter().chain(days), "  ");
-    format!("{}  {}  {what}  {about}", moment(&field(entry, "at")), field(entry, "by")).trim_end().to_owned()
+fn entry_line(entry: &EntryJson<'_>) -> String {
+    let DetailsJson { token, name, channel, message, address, retention_days } = entry.details;
+    let mut parts = vec![moment(entry.at), entry.by.to_owned(), entry.r#type.replace('_', " ")];
+    parts.extend([entry.user, channel, name].into_iter().flatten().map(str::to_owned));
+    parts.extend([token, message].into_iter().flatten().map(|id| id.to_string()));
+    parts.extend(address.map(str::to_owned));
+    parts.extend(retention_days.flatten().map(|days| format!("{days} days")));
+    safe(&parts.join("  "))
 }

@@ -2,12 +2,13 @@
 
 use super::lookup::{account, all_profiles};
 use super::target::{Output, Target};
+use crate::cli::common::channel_names::ChannelNames;
 use crate::cli::common::confirmation::{Confirmation, announce};
 use crate::cli::common::operator::Operator;
-use crate::cli::common::terminal::{counted, field, join_non_empty, print};
+use crate::cli::common::terminal::{counted, join_non_empty, print, safe_or_empty};
 use crate::cli::common::{CommandError, block_on};
 use clap::{Args, Subcommand};
-use lockstep_api::v1::groups::GroupJson;
+use lockstep_api::v1::groups::{GroupJson, RoleJson};
 use lockstep_chat::{
     AddGroup, GroupChange, GroupOrigin, GroupRole, Label, NewGroup, Reach, ReadGroupMembers, ReadGroups, Source,
     UserName,
@@ -16,7 +17,7 @@ use lockstep_gateway::service::groups::GroupEditor;
 use lockstep_gateway::service::operator;
 use lockstep_parse::names;
 use lockstep_parse::names::group_handle;
-use serde_json::{Value, json};
+use serde_json::json;
 use std::process::ExitCode;
 
 #[derive(Debug, Args)]
@@ -115,23 +116,22 @@ impl Flags {
     }
 }
 
-fn line(group: &Value) -> String {
-    let mut parts = vec![
-        format!("@{}", field(group, "handle")),
-        field(group, "title"),
-        format!("members: {}", group["member_count"]),
-    ];
-    parts.extend((group["source"] != "admin").then(|| format!("from {}", field(group, "source"))));
-    parts.extend(group["role"].as_str().map(|role| format!("role: {role}")));
-    parts.extend(
-        group["channels"].as_array().into_iter().flatten().filter_map(Value::as_str).map(|name| format!("#{name}")),
-    );
+fn line(group: &GroupJson, names: &ChannelNames) -> String {
+    let title = safe_or_empty(group.title.as_ref());
+    let mut parts = vec![format!("@{}", group.handle), title, format!("members: {}", group.member_count)];
+    parts.extend((group.source != Source::Admin.name()).then(|| format!("from {}", group.source)));
+    parts.extend(group.role.as_ref().map(|role| match role {
+        RoleJson::Admin => "role: admin".to_owned(),
+        RoleJson::Guest => "role: guest".to_owned(),
+    }));
+    parts.extend(group.channels.iter().map(|key| format!("#{}", names.get(key))));
     join_non_empty(parts, "  ")
 }
 
 async fn listed(operator: &Operator, read: ReadGroups) -> Result<Output, CommandError> {
-    let all = Vec::from_iter(operator.read(read).await?.into_iter().map(|found| json!(GroupJson::from(found))));
-    Ok((json!({ "groups": all }), all.iter().map(line).collect()))
+    let all = Vec::from_iter(operator.read(read).await?.into_iter().map(GroupJson::from));
+    let names = ChannelNames::of(operator, all.iter().flat_map(|group| &group.channels).map(String::as_str)).await;
+    Ok((json!({ "groups": all }), all.iter().map(|group| line(group, &names)).collect()))
 }
 
 /// A member who becomes a guest leaves channels, and the end of the role does not bring them back.

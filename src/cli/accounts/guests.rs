@@ -4,6 +4,7 @@ use super::leavers::secret_lines;
 use super::private_channels;
 use super::target::Output;
 use crate::cli::common::CommandError;
+use crate::cli::common::channel_names::current_name;
 use crate::cli::common::confirmation::announce;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::counted;
@@ -98,15 +99,19 @@ pub async fn make_guest(operator: &Operator, user: UserName, flags: &GuestFlags)
     }
 
     let end = access.ends_at.map_or_else(|| "without an end".to_owned(), |at| format!("until {}", instant(at)));
-    let leaving = json!(Removal::from(&*leaving));
+    let secrets = Removal::from(&*leaving).secrets;
     operator.write(SetReach { user: user.clone(), change: ReachChange::Guest(access).into() }).await?;
     let facts = operator.read(ReadPersonFacts { users: vec![user.clone()] }).await?.pop();
-    let mut places = Vec::from_iter(facts.iter().flat_map(|facts| &facts.channels).map(|name| format!("#{name}")));
-    places.extend(
+    let mut channels = Vec::new();
+    for key in facts.iter().flat_map(|facts| &facts.channels) {
+        channels.push(format!("#{}", current_name(operator, key).await));
+    }
+    channels.extend(
         facts.map(|facts| facts.hidden_channels).filter(|count| *count > 0).map(|count| format!("{count} private")),
     );
-    let places = if places.is_empty() { "none".to_owned() } else { places.join(", ") };
-    let mut lines = vec![format!("{user} is a guest {end}. Channels: {places}")];
-    lines.extend(secret_lines(&user, &leaving));
-    Ok((json!({ "handle": user.as_str(), "secrets": leaving["secrets"] }), lines))
+    let channels = if channels.is_empty() { "none".to_owned() } else { channels.join(", ") };
+
+    let mut lines = vec![format!("{user} is a guest {end}. Channels: {channels}")];
+    lines.extend(secret_lines(operator, &user, &secrets).await);
+    Ok((json!({ "handle": user.as_str(), "secrets": secrets }), lines))
 }

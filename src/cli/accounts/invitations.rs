@@ -62,7 +62,8 @@ pub fn set_email(user: &UserName, address: Option<EmailAddress>) -> ChangeEmail 
 
 pub async fn add_bot(
     operator: &Operator,
-    (user, is_admin): (UserName, bool),
+    user: UserName,
+    is_admin: bool,
     name: Option<Label>,
 ) -> Result<Output, CommandError> {
     // Nobody learns this link.
@@ -79,9 +80,11 @@ pub async fn add_bot(
 
 pub async fn add_user(
     operator: &Operator,
-    (user, is_admin): (UserName, bool),
+    user: UserName,
+    is_admin: bool,
     guest: Option<GuestAccess>,
-    (name, email): (Option<Label>, Option<EmailAddress>),
+    name: Option<Label>,
+    email: Option<EmailAddress>,
 ) -> Result<Output, CommandError> {
     refuse_handle(&user)?;
     let add = |link| {

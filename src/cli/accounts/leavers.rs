@@ -3,28 +3,35 @@
 use super::private_channels;
 use super::target::Output;
 use crate::cli::common::CommandError;
+use crate::cli::common::channel_names::ChannelNames;
 use crate::cli::common::confirmation::announce;
 use crate::cli::common::operator::Operator;
-use crate::cli::common::terminal::{counted, field};
-use lockstep_api::v1::leavers::Removal;
+use crate::cli::common::terminal::{counted, safe_or_empty};
+use lockstep_api::v1::leavers::{Removal, SecretJson, SecretKind};
 use lockstep_chat::{DisableUser, Leaving, ReadLeaving, TokenCause, UserName};
-use serde_json::{Value, json};
+use serde_json::json;
 
-fn secret_line(user: &UserName, secret: &Value) -> String {
-    let [owner, id, name, channel] = ["user", "id", "name", "channel"].map(|name| field(secret, name));
-    let knows = if secret["certain"] == true { "knows" } else { "may know" };
-    match secret["kind"].as_str() {
-        Some("app") => {
+fn secret_line(user: &UserName, secret: &SecretJson<'_>, names: &ChannelNames) -> String {
+    let SecretJson { user: owner, id, .. } = secret;
+    let knows = if secret.certain { "knows" } else { "may know" };
+    let revoke = format!("end it: lockstep token revoke {owner} {id}");
+    match secret.kind {
+        SecretKind::App => {
             format!("{user} {knows} the secrets of the app {owner}; replace them: lockstep app renew {owner}")
         }
-        Some("webhook") => format!("{user} {knows} a webhook of {channel}; end it: lockstep token revoke {owner} {id}"),
-        _ => format!("{user} {knows} the token \"{name}\" of {owner}; end it: lockstep token revoke {owner} {id}"),
+        SecretKind::Webhook => {
+            format!("{user} {knows} a webhook of {}; {revoke}", names.get(secret.channel.unwrap_or_default()))
+        }
+        SecretKind::Token => {
+            format!("{user} {knows} the token \"{}\" of {owner}; {revoke}", safe_or_empty(secret.name))
+        }
     }
 }
 
-/// Names the secrets in the JSON of a `Removal`, each with the command that ends it.
-pub fn secret_lines(user: &UserName, removal: &Value) -> Vec<String> {
-    removal["secrets"].as_array().into_iter().flatten().map(|secret| secret_line(user, secret)).collect()
+/// Names the secrets that a user knows, each with the command that revokes it.
+pub async fn secret_lines(operator: &Operator, user: &UserName, secrets: &[SecretJson<'_>]) -> Vec<String> {
+    let names = ChannelNames::of(operator, secrets.iter().filter_map(|secret| secret.channel)).await;
+    secrets.iter().map(|secret| secret_line(user, secret, &names)).collect()
 }
 
 /// The things that no `user bring-back` returns. The end of sessions and of the password is the purpose of the command.
@@ -46,19 +53,19 @@ async fn stopped_line(operator: &Operator, user: &UserName) -> Option<String> {
 pub async fn disable_user(operator: &Operator, user: UserName) -> Result<Output, CommandError> {
     let channels = private_channels::all(operator).await?;
     let leaving = operator.read(ReadLeaving { user: user.clone() }).await?;
-    let ended = json!(Removal::from(&*leaving));
+    let ended = Removal::from(&*leaving);
     announce(lasting_loss(&user, &leaving).as_slice());
 
     operator.write(DisableUser { user: user.clone() }).await?;
     let left = private_channels::left_behind(&channels, &user);
     let listed = Vec::from_iter(left.iter().map(|(listed, _)| listed.channel.name.as_str()));
     let mut lines = vec![format!("{user} is signed out everywhere; `bring-back` opens the account again")];
-    lines.extend((ended["admin"] == true).then(|| format!("{user} is no admin any more, also after `bring-back`")));
-    lines.extend((ended["join_link"] == true).then(|| "The team's join link has ended".to_owned()));
+    lines.extend(ended.admin.then(|| format!("{user} is no admin any more, also after `bring-back`")));
+    lines.extend(ended.join_link.then(|| "The team's join link has ended".to_owned()));
     if leaving.scheduled > 0 {
         lines.push(format!("Scheduled messages and reminders that are deleted: {}", leaving.scheduled));
     }
-    lines.extend(secret_lines(&user, &ended));
+    lines.extend(secret_lines(operator, &user, &ended.secrets).await);
     lines.extend(stopped_line(operator, &user).await);
     lines.extend(left.iter().map(|(listed, reason)| private_channels::warning(listed, reason)));
     Ok((json!({ "handle": user.as_str(), "disabled": true, "channels_left_behind": listed, "removal": ended }), lines))

@@ -11,7 +11,6 @@ pub mod group;
 mod guests;
 pub mod invitations;
 mod leavers;
-mod lines;
 pub mod lookup;
 pub mod private_channels;
 mod resets;

@@ -81,11 +81,19 @@ pub async fn reset_stolen(
     ];
     lines.extend(leaving.ends_join_link.then(|| "The team's join link has ended".to_owned()));
 
+    let mut secrets = Removal::from(&*leaving).secrets;
+    answer["secrets"] = json!(secrets);
+
     // The link is shown only once, so a failure here must not fail the command.
     match operator.service().held_by_thief(user, since).await {
         Ok(held) => {
             answer["opened"] = held.accounts.iter().map(|one| one.account.user.as_str()).collect();
-            answer["tokens"] = json!(SuspensionList::from(&held))["tokens"].take();
+            let tokens = SuspensionList::from(&held).tokens;
+            answer["tokens"] = json!(tokens);
+
+            // The lines about suspensions name these secrets already.
+            secrets.retain(|secret| held.accounts.iter().all(|one| one.account.user.as_str() != secret.user));
+            secrets.retain(|secret| tokens.iter().all(|token| token.id.0 != secret.id.0));
             lines.extend(held_lines(user, &held, has_suspensions));
         }
         Err(failure) => lines.push(format!(
@@ -94,19 +102,7 @@ pub async fn reset_stolen(
         )),
     }
 
-    let mut ended = json!(Removal::from(&*leaving));
-    answer["secrets"] = ended["secrets"].clone();
-    ended["secrets"] = secrets_that_work(&ended["secrets"], &answer);
-    lines.extend(secret_lines(user, &ended));
+    lines.extend(secret_lines(operator, user, &secrets).await);
     lines.extend(link_lines);
     Ok((answer, lines))
-}
-
-/// Leaves out the secrets that the answer lists as suspended, also through their accounts.
-fn secrets_that_work(secrets: &Value, answer: &Value) -> Value {
-    let all = |list: &Value| list.as_array().cloned().unwrap_or_default();
-    let (accounts, tokens) = (all(&answer["opened"]), all(&answer["tokens"]));
-    let works =
-        |secret: &Value| !accounts.contains(&secret["user"]) && tokens.iter().all(|one| one["id"] != secret["id"]);
-    all(secrets).into_iter().filter(works).collect()
 }

@@ -2,6 +2,7 @@
 
 use super::private_channels;
 use super::target::Target;
+use crate::cli::common::channel_names::current_name;
 use crate::cli::common::confirmation::Confirmation;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::{counted, print};
@@ -81,14 +82,19 @@ async fn reader_of(operator: &Operator, channel: &ChannelName) -> Result<Option<
         .and_then(|listed| listed.members.into_iter().next()))
 }
 
-async fn effect(operator: &Operator, channel: &ChannelName, days: u64) -> Result<Option<String>, CommandError> {
+async fn effect(
+    operator: &Operator,
+    channel: &ChannelName,
+    name: &str,
+    days: u64,
+) -> Result<Option<String>, CommandError> {
     if days == 0 {
         return Ok(None);
     }
 
     let Some(user) = reader_of(operator, channel).await? else {
         return Ok(Some(format!(
-            "this deletes the older messages in {channel} for good. It has no active member, so they are not counted"
+            "this deletes the older messages in {name} for good. It has no active member, so they are not counted"
         )));
     };
 
@@ -97,7 +103,7 @@ async fn effect(operator: &Operator, channel: &ChannelName, days: u64) -> Result
     let Loss { messages, files, is_all } = older_than(operator, &caller, channel, cutoff).await?;
     let at_least = if is_all { "" } else { "at least " };
     let lost = format!(
-        "this deletes {at_least}{} with {} in {channel} for good",
+        "this deletes {at_least}{} with {} in {name} for good",
         counted(messages, "message"),
         counted(files, "file")
     );
@@ -107,11 +113,12 @@ async fn effect(operator: &Operator, channel: &ChannelName, days: u64) -> Result
 /// Sets how long a channel keeps its messages.
 pub fn retain(arguments: &Retain) -> Result<ExitCode, CommandError> {
     let Retain { channel, days, confirmation, target } = arguments;
-    let channel = block_on(async {
+    let (channel, name) = block_on(async {
         let operator = target.operator()?;
         let channel = private_channels::named(&operator, channel).await?;
-        confirmation.require(effect(&operator, &channel, *days).await?.as_slice()).await?;
-        Ok::<_, CommandError>(channel)
+        let name = current_name(&operator, &channel).await;
+        confirmation.require(effect(&operator, &channel, &name, *days).await?.as_slice()).await?;
+        Ok::<_, CommandError>((channel, name))
     })?;
 
     let retention_us = (*days > 0).then(|| days * DAY_US);
@@ -119,9 +126,9 @@ pub fn retain(arguments: &Retain) -> Result<ExitCode, CommandError> {
     target.write(ChangeChannel { channel: channel.clone(), change })?;
     let answer = json!({ "channel": channel.as_str(), "retention_days": retention_us.map(|_| days) });
     let said = match days {
-        0 => format!("{channel} keeps its messages for ever"),
+        0 => format!("{name} keeps its messages for ever"),
         days => format!(
-            "{channel} keeps its messages for {days} days, and loses older ones in about ten minutes, on all data nodes.\n\
+            "{name} keeps its messages for {days} days, and loses older ones in about ten minutes, on all data nodes.\n\
              The data nodes erase them from their disks within 24 hours, or at once with `lockstep erase`"
         ),
     };

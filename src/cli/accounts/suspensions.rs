@@ -39,7 +39,7 @@ fn account_line(one: &SuspendedAccount) -> String {
     facts.extend(one.waiting.as_ref().map(waiting_text));
 
     let name = display_name.as_ref().map(Label::to_string).unwrap_or_default();
-    let until = one.until.map(|until| format!("until {}", moment(&instant(until)))).unwrap_or_default();
+    let until = one.until.map(|until| format!("until {}", moment(instant(until)))).unwrap_or_default();
     join_non_empty([user.to_string(), name, facts.join(", "), until], "  ")
 }
 
@@ -83,12 +83,18 @@ async fn decide_each(
     handles: &[String],
     decide: impl AsyncFn(Account) -> Result<Output, CommandError>,
 ) -> Result<Output, CommandError> {
+    let mut decided = Vec::new();
     let mut answers = Vec::new();
     let mut lines = Vec::new();
     let mut failures = Vec::new();
     for handle in handles {
-        match async { decide(account(operator, handle).await?).await }.await {
-            Ok((answer, more)) => {
+        let decision = async {
+            let account = account(operator, handle).await?;
+            Ok::<_, CommandError>((account.user.clone(), decide(account).await?))
+        };
+        match decision.await {
+            Ok((user, (answer, more))) => {
+                decided.push(user);
                 answers.push(answer);
                 lines.extend(more);
             }
@@ -97,8 +103,7 @@ async fn decide_each(
     }
 
     if failures.is_empty() {
-        let handles = Vec::from_iter(answers.iter().map(|answer| answer["handle"].clone()));
-        return Ok((json!({ "handles": handles, "accounts": answers }), lines));
+        return Ok((json!({ "handles": decided, "accounts": answers }), lines));
     }
     for line in lines.iter().flat_map(|line| line.lines()) {
         complain(format_args!("lockstep: {}", safe(line)));

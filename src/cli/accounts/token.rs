@@ -1,16 +1,15 @@
 //! `lockstep token`: the tokens of programs.
 
-use super::lines::{rows, seen};
 use super::lookup::active;
 use super::target::Target;
-use crate::cli::common::terminal::{field, join_non_empty, moment, print};
+use crate::cli::common::terminal::{join_non_empty, moment, print, safe_or_empty};
 use crate::cli::common::{CommandError, block_on};
 use clap::{Args, Subcommand, ValueEnum};
-use lockstep_api::v1::tokens::TokenList;
+use lockstep_api::v1::tokens::{TokenJson, TokenList};
 use lockstep_chat::{CreateToken, Label, ReadTokens, RevokeToken, Scope, TokenId, TokenKind};
 use lockstep_gateway::auth::secrets;
 use lockstep_protocol::ids::Timestamp;
-use serde_json::{Value, json};
+use serde_json::json;
 use std::process::ExitCode;
 
 #[derive(Debug, Args)]
@@ -76,8 +75,9 @@ pub fn token(arguments: &Token) -> Result<ExitCode, CommandError> {
             print(target.json, &json!({ "id": id.to_string(), "token": secret }), [secret.clone()]);
         }
         TokenCommand::List { handle } => {
-            let page = json!(target.read(ReadTokens { user: target.user(handle)? })?.iter().collect::<TokenList<'_>>());
-            print(target.json, &page, rows(&page["tokens"], token_line));
+            let tokens = target.read(ReadTokens { user: target.user(handle)? })?;
+            let list = TokenList::from_iter(&tokens);
+            print(target.json, &json!(list), list.tokens.iter().map(token_line));
         }
         TokenCommand::Revoke { handle, id } => {
             let token =
@@ -89,8 +89,9 @@ pub fn token(arguments: &Token) -> Result<ExitCode, CommandError> {
     Ok(ExitCode::SUCCESS)
 }
 
-fn token_line(token: &Value) -> String {
-    let used = seen("last used", &token["used_at"]);
-    let named = [field(token, "kind"), field(token, "scope"), field(token, "name"), used];
-    format!("{}  {}  {}", moment(&field(token, "created_at")), field(token, "id"), join_non_empty(named, "  "))
+fn token_line(token: &TokenJson<'_>) -> String {
+    let mut parts = vec![moment(token.created_at), token.id.to_string()];
+    parts.extend([Some(token.kind), token.scope, token.name].map(safe_or_empty));
+    parts.extend(token.used_at.map(|at| format!("(last used {})", moment(at))));
+    join_non_empty(parts, "  ")
 }

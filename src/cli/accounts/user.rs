@@ -3,27 +3,28 @@
 use super::guests::GuestFlags;
 use super::invitations::{add_bot, add_user, set_email};
 use super::leavers::disable_user;
-use super::lines::{rows, seen};
 use super::lookup::{account, active, all_profiles};
 use super::private_channels;
 use super::resets::{reset, reset_stolen};
 use super::suspensions::{bring_back, confirm, keep_apart};
 use super::target::{Output, Target};
+use crate::cli::common::channel_names::current_name;
 use crate::cli::common::confirmation::Confirmation;
 use crate::cli::common::operator::Operator;
-use crate::cli::common::terminal::{counted, field, join_non_empty, moment, print};
+use crate::cli::common::terminal::{counted, join_non_empty, moment, print, safe, safe_or_empty};
 use crate::cli::common::{CommandError, block_on};
 use crate::cli::data::person;
 use clap::{Args, Subcommand};
-use lockstep_api::v1::users::UserList;
+use lockstep_api::v1::users::{UserJson, UserList};
 use lockstep_chat::{
     AccountPage, Action, AddMemberAsOperator, ChangeFactor, ChangePasskeys, ChangeUser, FactorChange, Label,
     PasskeyChange, ReachChange, ReadHasOnCall, SetReach, Timestamp, UnblockUser, UserChange, UserName,
 };
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;
+use lockstep_gateway::json::accounts::{KindJson, ReachJson};
 use lockstep_parse::names;
-use serde_json::{Value, json};
+use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
@@ -239,7 +240,7 @@ async fn erase_user(target: &Target, handle: &str, confirmation: &Confirmation) 
 
     let lines = vec![
         format!(
-            "{user} is erased from {messages} messages. The handle stays with the disabled account, and in the audit trail."
+            "{user} is erased from {messages} messages. The handle stays with the disabled account, and in the audit log."
         ),
         "The data leave the disks within a day, or at once with `lockstep erase`. Backups keep them until they expire."
             .into(),
@@ -265,9 +266,9 @@ fn manage(what: &Manage, target: &Target) -> Result<Output, CommandError> {
                 let handle = handle.trim_start_matches('@');
                 let user = if *earlier { UserName::new(handle) } else { UserName::handle(handle) }?;
                 if *bot {
-                    return add_bot(operator, (user, *admin), name).await;
+                    return add_bot(operator, user, *admin, name).await;
                 }
-                add_user(operator, (user, *admin), guest.then(|| flags.access()).transpose()?, (name, address)).await
+                add_user(operator, user, *admin, guest.then(|| flags.access()).transpose()?, name, address).await
             }
             Manage::Reset { handle, stolen: true, since, .. } => {
                 reset_stolen(operator, account(operator, handle).await?, *since).await
@@ -299,7 +300,7 @@ fn manage(what: &Manage, target: &Target) -> Result<Output, CommandError> {
                 let channel = private_channels::named(operator, channel).await?;
                 operator.write(AddMemberAsOperator { channel: channel.clone(), member: member.clone() }).await?;
                 let answer = json!({ "handle": member.as_str(), "channel": channel.as_str() });
-                Ok((answer, vec![format!("{member} is a member of {channel}")]))
+                Ok((answer, vec![format!("{member} is a member of {}", current_name(operator, &channel).await)]))
             }
             Manage::Channels => {
                 let all = private_channels::all(operator).await?;
@@ -308,9 +309,9 @@ fn manage(what: &Manage, target: &Target) -> Result<Output, CommandError> {
             }
             Manage::List => {
                 let profiles = all_profiles(operator).await?;
-                let page = json!(UserList::from(&AccountPage { profiles, has_more: false }));
-                let lines = rows(&page["users"], user_line);
-                Ok((page, lines))
+                let page = AccountPage { profiles, has_more: false };
+                let list = UserList::from(&page);
+                Ok((json!(list), list.users.iter().map(user_line).collect()))
             }
         }
     })
@@ -358,23 +359,19 @@ async fn set_access(target: &Target, what: &Access) -> Result<Output, CommandErr
     Ok((json!({ "handle": user.as_str() }), vec![format!("{user} {result}")]))
 }
 
-fn user_line(user: &Value) -> String {
-    let mut signs = Vec::new();
-    if user["admin"] == true {
-        signs.push("admin");
+fn user_line(user: &UserJson<'_>) -> String {
+    let mut facts = Vec::from_iter(user.admin.then_some("admin"));
+    facts.extend((user.attributes.reach == Some(ReachJson::Guest)).then_some("guest"));
+    if user.disabled {
+        facts.push("disabled");
+    } else if matches!(user.attributes.kind, Some(KindJson::Bot)) {
+        facts.push("bot");
+    } else if !user.has_password {
+        facts.push("has no password yet");
     }
-    if user["reach"] == "guest" {
-        signs.push("guest");
-    }
-    if user["disabled"] == true {
-        signs.push("disabled");
-    } else if user["kind"] == "bot" {
-        signs.push("bot");
-    } else if user["has_password"] == false {
-        signs.push("has no password yet");
-    }
-    let seen = seen("last seen", &user["seen_at"]);
-    let until = user["ends_at"].as_str().map(|at| format!("until {}", moment(at))).unwrap_or_default();
-    let about = [field(user, "handle"), field(user, "display_name"), signs.join(", "), until, seen];
-    format!("{}  {}", moment(&field(user, "added_at")), join_non_empty(about, "  "))
+
+    let mut parts = vec![moment(user.added_at), safe(user.handle), safe_or_empty(user.display_name), facts.join(", ")];
+    parts.extend(user.attributes.ends_at.map(|at| format!("until {}", moment(at))));
+    parts.extend(user.seen_at.map(|at| format!("(last seen {})", moment(at))));
+    join_non_empty(parts, "  ")
 }

@@ -5,10 +5,14 @@
 mod lines;
 
 use super::api::Target;
+use crate::cli::common::responses::{decode, pages};
 use crate::cli::common::{CommandError, terminal};
 use clap::{Args, Subcommand};
+use lockstep_alerts::v1::{AlertListJson, AnsweredAlerts, OpenAlertsJson};
 use lockstep_chat::ALERTS_PAGE_MAX;
 use lockstep_client::call::{self, Call};
+use lockstep_gateway::json::alerts::{AlertJson, AlertStateJson};
+use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use std::process::ExitCode;
 
@@ -145,11 +149,12 @@ fn handle(typed: &str) -> &str {
 }
 
 impl Writer {
-    /// Prints and returns the alert as it is after the write.
-    async fn send(self, call: Call<Value>) -> Result<Value, CommandError> {
-        let alert = self.target.writer()?.ask(&call.with_key(self.key)).await?;
-        terminal::print(self.target.json, &alert, lines::answered(&alert));
-        Ok(alert)
+    /// Prints the alert as it is after the write, and returns its state.
+    async fn send(self, call: Call<Value>) -> Result<AlertStateJson, CommandError> {
+        let response = self.target.writer()?.ask(&call.with_key(self.key)).await?;
+        let alert: AlertJson = decode(&response)?;
+        terminal::print(self.target.json, &response, lines::answered(&alert));
+        Ok(alert.state)
     }
 }
 
@@ -166,22 +171,25 @@ impl Answer {
         let target = self.writer.target;
         let client = target.writer()?;
         let team = self.team.as_deref().map(handle);
-        let list = client.ask(&call::open_alerts(team, ALERTS_PAGE_MAX as u32)).await?;
-        let counts = |answer: &Value| format!("{} open, {} firing", answer["open"], answer["firing"]);
+        let before: OpenAlertsJson = decode(&client.ask(&call::open_alerts(team, ALERTS_PAGE_MAX as u32)).await?)?;
 
-        let after = match list["revision"].as_str() {
-            Some(revision) => client.ask(&all(team, revision)).await?,
-            None => json!({ "open": 0, "firing": 0 }),
+        let response = match before.revision {
+            Some(revision) => client.ask(&all(team, &revision.to_string())).await?,
+            None => json!(AnsweredAlerts { open: 0, firing: 0 }),
         };
-        let mut shown = Vec::from_iter(lines::items(&list["alerts"]).iter().map(lines::alert));
-        shown.push(format!("Before: {}. Now: {}.", counts(&list), counts(&after)));
-        terminal::print(target.json, &after, shown);
+        let AnsweredAlerts { open, firing } = decode(&response)?;
+        let mut shown = Vec::from_iter(before.alerts.iter().map(lines::alert));
+        shown.push(format!(
+            "Before: {} open, {} firing. Now: {open} open, {firing} firing.",
+            before.open, before.firing
+        ));
+        terminal::print(target.json, &response, shown);
         Ok(())
     }
 }
 
 async fn escalate(Act { id, writer }: Act) -> Result<(), CommandError> {
-    if writer.send(call::escalate_alert(&id)).await?["state"] == "resolved" {
+    if writer.send(call::escalate_alert(&id)).await? == AlertStateJson::Resolved {
         return Err(CommandError::new(
             "the alert is resolved, so it rings nobody. `lockstep alert page` opens a new one",
         ));
@@ -189,28 +197,25 @@ async fn escalate(Act { id, writer }: Act) -> Result<(), CommandError> {
     Ok(())
 }
 
-async fn show(target: &Target, call: Call<Value>, lines: fn(&Value) -> Vec<String>) -> Result<(), CommandError> {
-    let answer = target.reader()?.ask(&call).await?;
-    terminal::print(target.json, &answer, lines(&answer));
+async fn show<T: DeserializeOwned>(
+    target: &Target,
+    call: Call<Value>,
+    lines: fn(&T) -> Vec<String>,
+) -> Result<(), CommandError> {
+    let response = target.reader()?.ask(&call).await?;
+    terminal::print(target.json, &response, lines(&decode(&response)?));
     Ok(())
 }
 
 async fn list(List { resolved, team, limit, target }: List) -> Result<(), CommandError> {
-    let client = target.reader()?;
     let state = if resolved { "resolved" } else { "open" };
-    let mut alerts: Vec<Value> = Vec::new();
-    let mut next = None::<String>;
-
-    let last = loop {
-        let wanted = (limit as usize - alerts.len()).min(ALERTS_PAGE_MAX) as u32;
-        let page = client.ask(&call::alerts(state, team.as_deref().map(handle), wanted, next.as_deref())).await?;
-        alerts.extend_from_slice(lines::items(&page["alerts"]));
-
-        next = page["next"].as_str().map(str::to_owned);
-        if next.is_none() || alerts.len() >= limit as usize {
-            break page;
-        }
-    };
+    let team = team.as_deref().map(handle);
+    let request =
+        |missing: u32, cursor: Option<&str>| call::alerts(state, team, missing.min(ALERTS_PAGE_MAX as u32), cursor);
+    let extent =
+        |page: &Value| decode(page).map(|page: AlertListJson| (page.alerts.len(), page.next.map(|id| id.to_string())));
+    let response = pages(&target.reader()?, limit, request, extent).await?;
+    let AlertListJson { mut alerts, next, .. } = decode(&response)?;
 
     let mut shown = Vec::new();
     if next.is_some() {
@@ -218,11 +223,10 @@ async fn list(List { resolved, team, limit, target }: List) -> Result<(), Comman
     } else if alerts.is_empty() {
         shown.push(format!("No alert is {state}."));
     }
-    let (firing, others): (Vec<&Value>, Vec<&Value>) =
-        alerts.iter().rev().partition(|alert| alert["state"] == "firing");
-    shown.extend(firing.into_iter().chain(others).map(lines::alert));
+    alerts.reverse();
+    alerts.sort_by_key(|alert| alert.state != AlertStateJson::Firing);
+    shown.extend(alerts.iter().map(lines::alert));
 
-    let answer = json!({ "alerts": alerts, "next": next, "open": last["open"], "firing": last["firing"] });
-    terminal::print(target.json, &answer, shown);
+    terminal::print(target.json, &response, shown);
     Ok(())
 }

@@ -1,12 +1,14 @@
 //! The arguments that all client commands share: the gateways, the user, and how long to retry.
 
+use super::message_lines;
+use crate::cli::common::responses::decode;
 use crate::cli::common::terminal::{self, safe};
 use crate::cli::common::{CommandError, input};
 use clap::Args;
+use lockstep_api::v1::messages::WrittenJson;
 use lockstep_client::call::Call;
 use lockstep_client::{Client, Error, Gateway, OneMessage};
 use lockstep_console::output::complain;
-use serde_json::Value;
 use std::process::ExitCode;
 use std::time::Duration;
 
@@ -44,8 +46,9 @@ impl Target {
 
     /// Changes a message, and prints the result.
     pub async fn change(&self, call: Call<OneMessage>, key: Option<String>) -> Result<ExitCode, CommandError> {
-        let answer = self.writer()?.ask(&call.with_key(key).as_json()).await?;
-        terminal::print(self.json, &answer, [terminal::message(&answer["message"])]);
+        let response = self.writer()?.ask(&call.with_key(key).as_json()).await?;
+        let written: WrittenJson<'_> = decode(&response)?;
+        terminal::print(self.json, &response, written.message.as_ref().map(message_lines::plain));
         Ok(ExitCode::SUCCESS)
     }
 
@@ -55,7 +58,7 @@ impl Target {
         let client = Client::of(Gateway::named_or_default(
             self.gateway.clone().or_else(|| input::variable("LOCKSTEP_GATEWAY")).as_deref(),
         )?);
-        let client = client.patient_for(Duration::from_secs(timeout_s)).telling(move |error| {
+        let client = client.with_timeout(Duration::from_secs(timeout_s)).on_retry(move |error| {
             complain(format_args!("lockstep: {}; retrying for {timeout_s} s", explain(error)));
         });
         let client = if self.timeout.is_some() { client.ending_on_time() } else { client };
@@ -77,30 +80,11 @@ impl Target {
         if self.timeout.is_some() {
             return Ok(client);
         }
-        Ok(client.with_unreachable_timeout(UNREACHABLE_TIMEOUT).telling(|error| {
+        Ok(client.with_unreachable_timeout(UNREACHABLE_TIMEOUT).on_retry(|error| {
             if !matches!(error, Error::Unreachable(_)) {
                 complain(format_args!("lockstep: {}; retrying for {TIMEOUT_S} s", explain(error)));
             }
         }))
-    }
-}
-
-/// Collects the items of the field `list` from all pages.
-pub async fn all_pages(
-    client: &Client,
-    list: &str,
-    page: impl Fn(Option<&str>) -> Call<Value>,
-) -> Result<Vec<Value>, CommandError> {
-    let (mut all, mut cursor) = (Vec::new(), None::<String>);
-    loop {
-        let mut answer = client.ask(&page(cursor.as_deref())).await?;
-        if let Value::Array(more) = answer[list].take() {
-            all.extend(more);
-        }
-        cursor = answer["next"].as_str().map(str::to_owned);
-        if cursor.is_none() {
-            return Ok(all);
-        }
     }
 }
 

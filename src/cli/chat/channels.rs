@@ -1,11 +1,16 @@
 //! `lockstep channels`: lists the channels by name, or creates, changes, deletes or restores one.
 
-use super::api::{Target, all_pages};
+use super::api::Target;
+use crate::cli::common::CommandError;
 use crate::cli::common::confirmation::{Confirmation, announce};
-use crate::cli::common::{CommandError, terminal};
+use crate::cli::common::responses::{decode, pages};
+use crate::cli::common::terminal::{moment, print, safe};
 use clap::Args;
+use lockstep_api::v1::channels::{ChangedChannel, ChannelList, OneChannel};
+use lockstep_api::v1::deleted_channels::{DeletedChannelList, DeletedJson};
 use lockstep_client::{ChannelChange, call};
-use serde_json::{Value, json};
+use lockstep_gateway::json::channels::ChannelJson;
+use serde_json::Value;
 use std::process::ExitCode;
 
 #[derive(Debug, Args)]
@@ -67,17 +72,16 @@ impl Changes {
 pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let Arguments { channel, create, deleted, delete, restore, changes, confirmation, target } = arguments;
     if let Some(name) = create {
-        let answer = target.writer()?.ask(&call::create_channel(&name).as_json()).await?;
-        terminal::print(target.json, &answer, [line(&answer["channel"])]);
+        print_one(&target, &target.writer()?.ask(&call::create_channel(&name).as_json()).await?)?;
     } else if deleted {
-        let answer = target.reader()?.ask(&call::deleted_channels()).await?;
-        terminal::print(target.json, &answer, answer["channels"].as_array().into_iter().flatten().map(deleted_line));
+        let response = target.reader()?.ask(&call::deleted_channels()).await?;
+        print(target.json, &response, decode::<DeletedChannelList<'_>>(&response)?.channels.iter().map(deleted_line));
     } else if let Some(name) = &channel
         && delete
     {
-        let answer = target.writer()?.ask(&call::delete_channel(name)).await?;
+        let response = target.writer()?.ask(&call::delete_channel(name)).await?;
         announce(&[format!("{name} is deleted. For 30 days, `lockstep channels {name} --restore` brings it back")]);
-        terminal::print(target.json, &answer, [terminal::field(&answer, "channel")]);
+        print(target.json, &response, [safe(decode::<ChangedChannel<'_>>(&response)?.channel)]);
     } else if let Some(name) = channel {
         if changes.make_private {
             let effect =
@@ -90,40 +94,41 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
         for change in changes.all() {
             target.writer()?.change_channel(&name, &change).await?;
         }
-        let answer = target.reader()?.ask(&call::channel(&name).as_json()).await?;
-        terminal::print(target.json, &answer, [line(&answer["channel"])]);
+        print_one(&target, &target.reader()?.ask(&call::channel(&name).as_json()).await?)?;
     } else {
-        let page = |cursor: Option<&str>| call::channels(cursor).as_json();
-        let channels = all_pages(&target.reader()?, "channels", page).await?;
-        let lines: Vec<_> = channels.iter().map(line).collect();
-        terminal::print(target.json, &json!({ "channels": channels }), lines);
+        let extent = |page: &Value| decode(page).map(|page: ChannelList<'_>| (page.channels.len(), page.next));
+        let response = pages(&target.reader()?, u32::MAX, |_, cursor| call::channels(cursor).as_json(), extent).await?;
+        let mut channels = decode::<ChannelList<'_>>(&response)?.channels;
+        channels.sort_by_key(current_name);
+        print(target.json, &response, channels.iter().map(line));
     }
     Ok(ExitCode::SUCCESS)
 }
 
-/// The details come last, because scripts read the first word.
-fn line(channel: &Value) -> String {
-    let at = terminal::moment(&terminal::field(channel, "created_at"));
-    let mut line =
-        format!("{}  (created {at} by {})", terminal::field(channel, "name"), terminal::field(channel, "created_by"));
-    for state in ["private", "archived"].into_iter().filter(|state| channel[state] == true) {
-        line.push_str(&format!("  {state}"));
-    }
-    for name in ["title", "topic"] {
-        let text = terminal::field(channel, name);
-        if !text.is_empty() {
-            line.push_str(&format!("  {name}: {text}"));
-        }
-    }
-    line
+fn print_one(target: &Target, response: &Value) -> Result<(), CommandError> {
+    print(target.json, response, [line(&decode::<OneChannel<'_>>(response)?.channel)]);
+    Ok(())
 }
 
-fn deleted_line(deleted: &Value) -> String {
-    let until = terminal::field(deleted, "restorable_until");
-    let state = if until.is_empty() {
-        "being erased".to_owned()
-    } else {
-        format!("restorable until {}", terminal::moment(&until))
+fn current_name<'a>(channel: &ChannelJson<'a>) -> &'a str {
+    channel.current_name.unwrap_or(channel.name)
+}
+
+/// The details come last, because scripts read the first word.
+fn line(channel: &ChannelJson<'_>) -> String {
+    let created = format!("(created {} by {})", moment(channel.created_at), safe(channel.created_by));
+    let mut parts = vec![safe(current_name(channel)), created];
+    parts.extend(channel.private.then(|| "private".to_owned()));
+    parts.extend(channel.archived.then(|| "archived".to_owned()));
+    parts.extend(channel.title.map(|title| format!("title: {}", safe(title))));
+    parts.extend(channel.topic.map(|topic| format!("topic: {}", safe(topic))));
+    parts.join("  ")
+}
+
+fn deleted_line(deleted: &DeletedJson<'_>) -> String {
+    let state = match deleted.restorable_until {
+        Some(until) => format!("restorable until {}", moment(until)),
+        None => "being erased".to_owned(),
     };
-    format!("{}  deleted by {}, {state}", line(&deleted["channel"]), terminal::field(deleted, "deleted_by"))
+    format!("{}  deleted by {}, {state}", line(&deleted.channel), safe(deleted.deleted_by))
 }

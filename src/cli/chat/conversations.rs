@@ -1,10 +1,14 @@
 //! `lockstep conversations`: lists the caller's conversations, begins a private one, or changes its members.
 
-use super::api::{Target, all_pages};
-use crate::cli::common::{CommandError, terminal};
+use super::api::Target;
+use crate::cli::common::CommandError;
+use crate::cli::common::responses::{decode, pages};
+use crate::cli::common::terminal::{join_non_empty, print, safe, safe_or_empty};
 use clap::Args;
+use lockstep_api::v1::conversations::{ConversationJson, OpenedConversation, OwnConversations};
+use lockstep_api::v1::members::{MemberList, Membership};
 use lockstep_client::call;
-use serde_json::{Value, json};
+use serde_json::Value;
 use std::process::ExitCode;
 
 #[derive(Debug, Args)]
@@ -35,42 +39,36 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
             (None, Some(handle)) => Some(call::remove_member(&channel, handle)),
             (None, None) => None,
         };
-        match change {
-            Some(change) => {
-                let answer = target.writer()?.ask(&change).await?;
-                let done = if add.is_some() { "is a member of" } else { "is no longer a member of" };
-                let line =
-                    format!("{} {done} {}", terminal::field(&answer, "member"), terminal::field(&answer, "channel"));
-                terminal::print(target.json, &answer, [line]);
-            }
-            None => {
-                let page = |cursor: Option<&str>| call::members(&channel, cursor);
-                let members = all_pages(&target.reader()?, "members", page).await?;
-                let lines: Vec<_> = members.iter().filter_map(Value::as_str).map(terminal::safe).collect();
-                terminal::print(target.json, &json!({ "members": members }), lines);
-            }
+        if let Some(change) = change {
+            let response = target.writer()?.ask(&change).await?;
+            let Membership { channel, member } = decode(&response)?;
+            let done = if add.is_some() { "is a member of" } else { "is no longer a member of" };
+            print(target.json, &response, [safe(&format!("{member} {done} {channel}"))]);
+        } else {
+            let extent = |page: &Value| {
+                decode(page).map(|page: MemberList<'_>| (page.members.len(), page.next.map(str::to_owned)))
+            };
+            let response =
+                pages(&target.reader()?, u32::MAX, |_, cursor| call::members(&channel, cursor), extent).await?;
+            print(target.json, &response, decode::<MemberList<'_>>(&response)?.members.into_iter().map(safe));
         }
     } else if create.is_some() || !members.is_empty() {
         let members: Vec<_> = members.iter().map(|member| member.trim()).collect();
         let call = call::begin_conversation(create.as_deref(), &members).as_json();
-        let answer = target.writer()?.ask(&call).await?;
-        terminal::print(target.json, &answer, [terminal::field(&answer["channel"], "name")]);
+        let response = target.writer()?.ask(&call).await?;
+        print(target.json, &response, [safe(decode::<OpenedConversation<'_>>(&response)?.channel.name)]);
     } else {
-        let answer = target.reader()?.ask(&call::conversations()).await?;
-        let lines: Vec<_> = answer["conversations"].as_array().into_iter().flatten().map(line).collect();
-        terminal::print(target.json, &answer, lines);
+        let response = target.reader()?.ask(&call::conversations()).await?;
+        print(target.json, &response, decode::<OwnConversations<'_>>(&response)?.conversations.iter().map(line));
     }
     Ok(ExitCode::SUCCESS)
 }
 
 /// The name comes first, because other commands take it.
-fn line(conversation: &Value) -> String {
-    let members = conversation["members"].as_array().into_iter().flatten().filter_map(Value::as_str);
-    let members: Vec<_> = members.map(|name| format!("@{}", terminal::safe(name))).collect();
-    let is_private = conversation["private"] == true && members.is_empty();
-    let archived = if conversation["archived"] == true { "archived" } else { "" };
-    let kind = if is_private { "private" } else { "" };
-    let parts = [terminal::field(conversation, "name"), terminal::field(conversation, "title"), members.join(" ")];
-    let parts = parts.into_iter().chain([kind, archived].map(str::to_owned));
-    parts.filter(|part| !part.is_empty()).collect::<Vec<_>>().join("  ")
+fn line(ConversationJson { head, current_name, members, archived, .. }: &ConversationJson<'_>) -> String {
+    let mentions = Vec::from_iter(members.iter().map(|name| format!("@{}", safe(name))));
+    let mut parts = vec![safe(current_name.unwrap_or(head.name)), safe_or_empty(head.title), mentions.join(" ")];
+    parts.extend((head.private && members.is_empty()).then(|| "private".to_owned()));
+    parts.extend(archived.then(|| "archived".to_owned()));
+    join_non_empty(parts, "  ")
 }

@@ -1,10 +1,13 @@
 //! `lockstep history`: shows the messages of a channel, the latest last.
 
 use super::api::Target;
+use super::message_lines;
+use crate::cli::common::channel_names::ChannelNames;
+use crate::cli::common::responses::decode;
 use crate::cli::common::{CommandError, terminal};
 use clap::Args;
-use lockstep_client::call;
-use serde_json::Value;
+use lockstep_api::v1::paging::PageJson;
+use lockstep_client::{Call, Messages, call};
 use std::process::ExitCode;
 
 #[derive(Debug, Args)]
@@ -41,22 +44,41 @@ impl Page {
         call::Page { limit: Some(*limit), before, after, oldest_first: *oldest, cursor: None }
     }
 
-    /// Prints a `line` for each message, oldest first, and how to see more.
-    pub fn print(&self, json: bool, answer: &Value, line: fn(&Value) -> String) {
-        let mut lines = terminal::messages(answer, !self.oldest, line);
-        if answer["has_more"] == Value::Bool(true) {
-            let last = answer["messages"].as_array().and_then(|messages| messages.last());
-            let id = last.map(|last| terminal::field(last, "id")).unwrap_or_default();
-            let more = if self.oldest {
-                format!("later ones: --oldest --after {id}")
+    /// Prints the messages, the oldest first, and how to see more.
+    pub async fn show(&self, target: &Target, call: Call<Messages>, span: Span) -> Result<ExitCode, CommandError> {
+        let client = target.reader()?;
+        let response = client.ask(&call.as_json()).await?;
+        let page: PageJson<'_> = decode(&response)?;
+        let messages = page.messages.into_vec();
+
+        let mut lines = if span == Span::AllChannels {
+            let names = ChannelNames::of(&client, messages.iter().map(|message| message.channel.0)).await;
+            Vec::from_iter(messages.iter().map(|message| message_lines::with_channel(message, &names)))
+        } else {
+            Vec::from_iter(messages.iter().map(message_lines::plain))
+        };
+        if page.has_more {
+            let id = messages.last().map(|last| last.id.to_string()).unwrap_or_default();
+            lines.push(if self.oldest {
+                format!("(later ones: --oldest --after {id})")
             } else {
-                format!("earlier ones: --before {id}")
-            };
-            let index = if self.oldest { lines.len() } else { 0 };
-            lines.insert(index, format!("({more})"));
+                format!("(earlier ones: --before {id})")
+            });
         }
-        terminal::print(json, answer, lines);
+        if !self.oldest {
+            lines.reverse();
+        }
+
+        terminal::print(target.json, &response, lines);
+        Ok(ExitCode::SUCCESS)
     }
+}
+
+/// Where the messages of a list come from.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Span {
+    OneChannel,
+    AllChannels,
 }
 
 /// Adds the UTC zone to a time as messages show it, `2026-12-18 19:00:00`. The gateway refuses a time without a zone.
@@ -67,9 +89,7 @@ fn instant(typed: &str) -> String {
 
 pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let Arguments { channel, page, target } = arguments;
-    let call = call::history(&channel, &page.asked()).as_json();
-    page.print(target.json, &target.reader()?.ask(&call).await?, terminal::message);
-    Ok(ExitCode::SUCCESS)
+    page.show(&target, call::history(&channel, &page.asked()), Span::OneChannel).await
 }
 
 #[cfg(test)]

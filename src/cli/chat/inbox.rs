@@ -1,10 +1,16 @@
 //! `lockstep inbox`: shows the messages that are new for the caller, the latest last. It marks nothing as seen.
 
 use super::api::Target;
+use super::message_lines;
+use crate::cli::common::channel_names::ChannelNames;
+use crate::cli::common::responses::{decode, pages};
 use crate::cli::common::{CommandError, terminal};
 use clap::Args;
+use lockstep_api::v1::inbox::{InboxPage, ItemJson};
+use lockstep_chat::Reason;
 use lockstep_client::call;
-use serde_json::{Value, json};
+use lockstep_gateway::json::inbox::{REASONS, reason_name};
+use serde_json::Value;
 use std::process::ExitCode;
 
 #[derive(Debug, Args)]
@@ -22,44 +28,34 @@ pub struct Arguments {
     target: Target,
 }
 
-fn line(item: &Value) -> String {
-    let label = match item["reason"].as_str() {
-        Some("mention") => "mention ",
-        Some("direct") => "direct  ",
-        Some("reply") => "reply   ",
-        Some("everyone") => "@channel",
-        Some("keyword") => "keyword ",
-        Some("reminder") => "reminder",
-        Some(_) => "channel ",
-        None => "saved   ",
+fn line(item: &ItemJson<'_>, names: &ChannelNames) -> String {
+    let label = match REASONS.into_iter().find(|reason| item.reason == Some(reason_name(*reason))) {
+        Some(Reason::Everyone) => "@channel",
+        _ => item.reason.unwrap_or("saved"),
     };
-    format!("{label}  {}", terminal::message_with_channel(&item["message"]))
+    format!("{:<8}  {}", terminal::safe(label), message_lines::with_channel(&item.message, names))
 }
 
 pub async fn run(Arguments { saved, done, limit, target }: Arguments) -> Result<ExitCode, CommandError> {
     if let Some(id) = done {
-        let answer = target.writer()?.ask(&call::done(&id, true)).await?;
-        terminal::print(target.json, &answer, [format!("{} is done.", terminal::safe(&id))]);
+        let response = target.writer()?.ask(&call::done(&id, true)).await?;
+        terminal::print(target.json, &response, [format!("{} is done.", terminal::safe(&id))]);
         return Ok(ExitCode::SUCCESS);
     }
-    let (client, list) = (target.reader()?, if saved { "saved" } else { "new" });
-    let (mut items, mut cursor) = (Vec::new(), None::<String>);
-    // A page can be short or empty although more items follow.
-    loop {
-        let wanted = limit.saturating_sub(u32::try_from(items.len()).unwrap_or(limit));
-        let page = client.ask(&call::inbox(list, wanted, cursor.as_deref())).await?;
-        items.extend(page["items"].as_array().into_iter().flatten().cloned());
-        cursor = page["next"].as_str().map(str::to_owned);
-        if cursor.is_none() || items.len() >= limit as usize {
-            break;
-        }
-    }
-    let note = match (&cursor, items.is_empty()) {
+
+    let client = target.reader()?;
+    let list = if saved { "saved" } else { "new" };
+    let extent = |page: &Value| decode(page).map(|page: InboxPage<'_>| (page.items.len(), page.next));
+    let response = pages(&client, limit, |missing, cursor| call::inbox(list, missing, cursor), extent).await?;
+    let InboxPage { items, next, .. } = decode(&response)?;
+    let names = ChannelNames::of(&client, items.iter().map(|item| item.message.channel.0)).await;
+
+    let note = match (next, items.is_empty()) {
         (Some(_), _) => Some("(there may be earlier ones: raise --limit)"),
         (None, true) => Some(if saved { "Nothing is saved." } else { "Nothing is new for you." }),
         (None, false) => None,
     };
-    let lines = note.map(str::to_owned).into_iter().chain(items.iter().rev().map(line));
-    terminal::print(target.json, &json!({ "items": items, "has_more": cursor.is_some(), "next": cursor }), lines);
+    let lines = note.map(str::to_owned).into_iter().chain(items.iter().rev().map(|item| line(item, &names)));
+    terminal::print(target.json, &response, lines);
     Ok(ExitCode::SUCCESS)
 }

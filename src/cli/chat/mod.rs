@@ -7,6 +7,7 @@ pub mod conversations;
 pub mod edit;
 pub mod history;
 pub mod inbox;
+mod message_lines;
 pub mod move_thread;
 pub mod post;
 pub mod react;

@@ -2,8 +2,10 @@
 
 use super::api::Target;
 use crate::cli::common::confirmation::Confirmation;
+use crate::cli::common::responses::decode;
 use crate::cli::common::{CommandError, terminal};
 use clap::Args;
+use lockstep_api::v1::threads::MovedThread;
 use lockstep_chat::Code;
 use lockstep_client::{Error, call};
 use std::process::ExitCode;
@@ -28,15 +30,15 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let client = target.writer()?;
     let ask = async |confirm| client.ask(&call::move_thread(&id, &channel, confirm).with_key(key.clone())).await;
 
-    let answer = match ask(confirmation.is_given()).await {
+    let response = match ask(confirmation.is_given()).await {
         Err(Error::Refused(problem)) if problem.code == Code::ConfirmationNeeded.name() => {
             let effect =
                 format!("The messages of other people in this thread will have exactly the readers of {channel}");
             confirmation.require(&[effect]).await?;
             ask(true).await?
         }
-        answer => answer?,
+        result => result?,
     };
-    terminal::print(target.json, &answer, [terminal::field(&answer, "id")]);
+    terminal::print(target.json, &response, [decode::<MovedThread>(&response)?.id.to_string()]);
     Ok(ExitCode::SUCCESS)
 }

@@ -1,14 +1,18 @@
 //! `lockstep post`: posts a message.
 
 use super::api::Target;
+use super::message_lines;
+use crate::cli::common::responses::decode;
 use crate::cli::common::{CommandError, input, terminal};
 use crate::cli::{Command, CommandLine};
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Args, CommandFactory, Parser};
+use lockstep_api::v1::limits::Limits;
+use lockstep_api::v1::messages::WrittenJson;
+use lockstep_api::v1::uploads::UploadedFile;
 use lockstep_chat::{FILES_MAX, SMALL_FILE_BYTES_MAX};
 use lockstep_client::{Client, Error, PostOptions, call, fresh_key};
 use lockstep_console::output::complain;
-use serde_json::Value;
 use std::ffi::{OsStr, OsString};
 use std::io::Read;
 use std::path::{Path, PathBuf};
@@ -90,18 +94,20 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     for (number, (path, content)) in files.iter().zip(contents).enumerate() {
         let name = path.file_name().map(OsStr::to_string_lossy).unwrap_or_default();
         let own_key = key.as_ref().map(|key| format!("{key}.{number}"));
-        let answer = client.ask(&call::upload(&channel, &name, content).with_key(own_key)).await;
-        let answer = answer.map_err(|error| match error {
+        let result = client.ask(&call::upload(&channel, &name, content).with_key(own_key)).await;
+        let response = result.map_err(|error| match error {
             // `--key` takes the message's key.
             Error::Unavailable { reason, in_doubt: Some(_) } => Error::Unavailable { reason, in_doubt: key.clone() },
             error => error,
         })?;
-        beside.files.extend(answer["file"]["id"].as_str().map(str::to_owned));
+        beside.files.push(decode::<UploadedFile<'_>>(&response)?.file.id.to_string());
     }
-    let answer = client.ask(&call::post_with(&channel, &text, &beside).with_key(key).as_json()).await?;
-    terminal::print(target.json, &answer, [terminal::message(&answer["message"])]);
-    if answer["channel_created"] == Value::Bool(true) {
-        let name = terminal::field(&answer["message"], "channel");
+
+    let response = client.ask(&call::post_with(&channel, &text, &beside).with_key(key).as_json()).await?;
+    let WrittenJson { message, channel_created, .. } = decode(&response)?;
+    terminal::print(target.json, &response, message.as_ref().map(message_lines::plain));
+    if channel_created && let Some(message) = message {
+        let name = terminal::safe(message.channel.0);
         complain(format_args!("lockstep: there was no channel {name}; this message created it"));
     }
     Ok(ExitCode::SUCCESS)
@@ -113,7 +119,7 @@ async fn file_bytes_max(client: &Client, files: &[PathBuf]) -> Result<u64, Comma
     if !files.iter().filter_map(|path| path.metadata().ok()).any(|file| !file.is_file() || file.len() > small) {
         return Ok(small);
     }
-    Ok(client.ask(&call::limits()).await?["file_bytes_max"].as_u64().unwrap_or(small))
+    Ok(decode::<Limits>(&client.ask(&call::limits()).await?)?.file_bytes_max.into())
 }
 
 /// Reads a file to attach, but no more than a message can take.
@@ -138,26 +144,5 @@ const INPUT_BYTES_MAX: usize = 1 << 20;
 
 /// The text of an argument, or of the standard input.
 pub fn text_of(typed: String) -> Result<String, CommandError> {
-    Ok(clean(if typed == "-" { input::standard(INPUT_BYTES_MAX)? } else { typed }))
-}
-
-/// Converts Windows line ends to `\n`.
-fn clean(text: String) -> String {
-    if !text.contains('\r') {
-        return text;
-    }
-    let text = text.replace("\r\n", "\n");
-    text.strip_suffix('\r').unwrap_or(&text).to_owned()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn lines_end_cleanly_wherever_they_come_from() {
-        for (typed, posted) in [("a\r\nb\r", "a\nb"), ("a\nb", "a\nb"), ("a\rb", "a\rb"), ("\r\n", "\n"), ("", "")] {
-            assert_eq!(clean(typed.to_owned()), posted, "{typed:?}");
-        }
-    }
+    if typed == "-" { input::standard(INPUT_BYTES_MAX) } else { Ok(input::with_unix_line_ends(&typed)) }
 }

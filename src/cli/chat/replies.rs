@@ -1,8 +1,8 @@
 //! `lockstep replies`: shows the thread of a message, the latest reply last.
 
 use super::api::Target;
-use super::history::Page;
-use crate::cli::common::{CommandError, terminal};
+use super::history::{Page, Span};
+use crate::cli::common::CommandError;
 use clap::Args;
 use lockstep_client::call;
 use std::process::ExitCode;
@@ -19,10 +19,5 @@ pub struct Arguments {
 
 pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let Arguments { id, page, target } = arguments;
-    page.print(
-        target.json,
-        &target.reader()?.ask(&call::replies(&id, &page.asked()).as_json()).await?,
-        terminal::message,
-    );
-    Ok(ExitCode::SUCCESS)
+    page.show(&target, call::replies(&id, &page.asked()), Span::OneChannel).await
 }

@@ -1,10 +1,14 @@
 //! `lockstep search`: finds messages by their words, the latest last.
 
 use super::api::Target;
+use super::message_lines;
+use crate::cli::common::channel_names::ChannelNames;
+use crate::cli::common::responses::{decode, pages};
 use crate::cli::common::{CommandError, terminal};
 use clap::Args;
+use lockstep_api::v1::paging::PageJson;
 use lockstep_client::call;
-use serde_json::{Value, json};
+use serde_json::Value;
 use std::process::ExitCode;
 
 #[derive(Debug, Args)]
@@ -24,30 +28,24 @@ pub struct Arguments {
 
 pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let Arguments { words, limit, before, target } = arguments;
-    let (words, client) = (words.join(" "), target.reader()?);
-    let mut page = call::Page { limit: Some(limit), before, ..call::Page::default() };
-    let mut found = Vec::new();
-    // The primary scans only a part of the messages for each answer.
-    let has_more = loop {
-        let answer = client.ask(&call::search(&words, &page).as_json()).await?;
-        found.extend(answer["messages"].as_array().into_iter().flatten().cloned());
-        let wanted = limit.saturating_sub(u32::try_from(found.len()).unwrap_or(limit));
-        page = call::Page { limit: Some(wanted), cursor: answer["next"].as_str().map(str::to_owned), ..page };
-        if page.cursor.is_none() || wanted == 0 {
-            break page.cursor.is_some();
-        }
+    let words = words.join(" ");
+    let client = target.reader()?;
+    let request = |missing, cursor: Option<&str>| {
+        let cursor = cursor.map(str::to_owned);
+        let page = call::Page { limit: Some(missing), before: before.clone(), cursor, ..call::Page::default() };
+        call::search(&words, &page).as_json()
     };
-    let last = if has_more { found.last().map(|last| terminal::field(last, "id")) } else { None };
-    let answer = json!({ "messages": found, "has_more": has_more });
-    let mut lines = terminal::messages(&answer, true, terminal::message_with_channel);
-    lines.splice(0..0, last.map(|id| format!("(earlier ones: --before {id})")));
-    if found_nothing(&answer) {
-        lines.push("No message has all of this.".to_owned());
-    }
-    terminal::print(target.json, &answer, lines);
-    Ok(ExitCode::SUCCESS)
-}
+    let extent = |page: &Value| decode(page).map(|page: PageJson<'_>| (page.messages.into_vec().len(), page.next));
+    let response = pages(&client, limit, request, extent).await?;
 
-fn found_nothing(answer: &Value) -> bool {
-    answer["messages"].as_array().is_none_or(Vec::is_empty)
+    let PageJson { messages, has_more, .. } = decode(&response)?;
+    let found = messages.into_vec();
+    let names = ChannelNames::of(&client, found.iter().map(|message| message.channel.0)).await;
+    let note = match found.last() {
+        Some(last) => has_more.then(|| format!("(earlier ones: --before {})", last.id)),
+        None => Some("No message has all of this.".to_owned()),
+    };
+    let lines = found.iter().rev().map(|message| message_lines::with_channel(message, &names));
+    terminal::print(target.json, &response, note.into_iter().chain(lines));
+    Ok(ExitCode::SUCCESS)
 }

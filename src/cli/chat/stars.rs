@@ -2,11 +2,10 @@
 //! latest last.
 
 use super::api::Target;
-use super::history::Page;
-use crate::cli::common::{CommandError, terminal};
+use super::history::{Page, Span};
+use crate::cli::common::CommandError;
 use clap::Args;
 use lockstep_client::call;
-use serde_json::Value;
 use std::process::ExitCode;
 
 #[derive(Debug, Args)]
@@ -25,10 +24,8 @@ pub struct Arguments {
 pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let Arguments { channel, by, page, target } = arguments;
     let asked = page.asked();
-    let (call, line): (_, fn(&Value) -> String) = match channel {
-        Some(channel) => (call::stars(&channel, by.as_deref(), &asked), terminal::message),
-        None => (call::own_stars(&asked), terminal::message_with_channel),
-    };
-    page.print(target.json, &target.reader()?.ask(&call.as_json()).await?, line);
-    Ok(ExitCode::SUCCESS)
+    match channel {
+        Some(channel) => page.show(&target, call::stars(&channel, by.as_deref(), &asked), Span::OneChannel).await,
+        None => page.show(&target, call::own_stars(&asked), Span::AllChannels).await,
+    }
 }

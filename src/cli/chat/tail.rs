@@ -1,10 +1,13 @@
 //! `lockstep tail`: follows channels in the terminal, through failovers of data nodes and gateways.
 
 use super::api::Target;
+use super::message_lines::text_lines;
+use crate::cli::common::channel_names::ChannelNames;
+use crate::cli::common::responses::decode;
 use crate::cli::common::{CommandError, terminal};
 use clap::Args;
-use lockstep_client::Event;
 use lockstep_console::output::{complain, say, until_gone};
+use lockstep_gateway::events::EventJson;
 use std::io::IsTerminal;
 use std::process::ExitCode;
 
@@ -23,7 +26,9 @@ pub struct Arguments {
 pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let Arguments { channels, after, target } = arguments;
     let channels: Vec<&str> = channels.iter().map(String::as_str).collect();
-    let mut events = target.reader()?.follow(&channels, after.as_deref());
+    let client = target.reader()?;
+    let mut events = client.follow(&channels, after.as_deref());
+    let mut names = ChannelNames::default();
     let paint = Paint { is_on: std::io::stdout().is_terminal() && std::env::var_os("NO_COLOR").is_none() };
     loop {
         let event = tokio::select! {
@@ -35,7 +40,15 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
         } else if event.r#type == "reset" {
             complain("lockstep: some events are not stored any more; `lockstep history` shows the messages");
         } else {
-            say(line(&event, paint));
+            let event: EventJson<'_> = decode(&event.json)?;
+            if let Some(message) = &event.message {
+                names.look_up(&client, message.channel.0).await;
+            } else if let Some(channel) = &event.channel {
+                // Any event about a channel may follow a rename.
+                names.forget(channel.name);
+                names.look_up(&client, channel.name).await;
+            }
+            say(line(&event, &names, paint));
         }
     }
 }
@@ -63,44 +76,43 @@ impl Paint {
 }
 
 /// `20:46:42  #general  ada  hello`
-fn line(event: &Event, paint: Paint) -> String {
-    let (at, user) = (terminal::field(&event.json, "at"), paint.name(&terminal::field(&event.json, "user")));
-    let at = paint.faint(terminal::moment(&at).get(11..).unwrap_or_default());
-    let message = &event.json["message"];
-    let channel = match &event.message {
-        Some(_) => terminal::field(message, "channel"),
-        None => terminal::field(&event.json["channel"], "name"),
+fn line(event: &EventJson<'_>, names: &ChannelNames, paint: Paint) -> String {
+    let at = paint.faint(terminal::moment(event.at).get(11..).unwrap_or_default());
+    let user = paint.name(&terminal::safe(event.user.0));
+    let key =
+        event.message.as_ref().map(|message| message.channel.0).or(event.channel.as_ref().map(|channel| channel.name));
+    let channel_label = paint.faint(&format!("#{}", names.get(key.unwrap_or_default())));
+
+    let text = match &event.message {
+        Some(message) if message.deleted_at.is_some() => "(deleted)".to_owned(),
+        Some(message) => text_lines(message.text.0).join("\n    "),
+        None => String::new(),
     };
-    let channel_label = paint.faint(&format!("#{channel}"));
-    let text = || {
-        if message["deleted_at"].is_string() {
-            return "(deleted)".to_owned();
-        }
-        terminal::text_lines(message).join("\n    ")
-    };
-    let what = match event.r#type.as_str() {
-        "message_posted" => text(),
-        "message_starred" => paint.faint(&format!("starred: {}", text())),
-        "message_unstarred" => paint.faint(&format!("took the star back: {}", text())),
-        "message_edited" => paint.faint(&format!("changed the text: {}", text())),
-        "reaction_added" => paint.faint(&format!(":{}: to: {}", terminal::field(&event.json, "reaction"), text())),
-        "reaction_removed" => {
-            paint.faint(&format!("took :{}: back: {}", terminal::field(&event.json, "reaction"), text()))
-        }
-        "message_deleted" => paint.faint("deleted a message"),
-        "alert_changed" if message["alert"].is_object() => {
-            let [state, title] = ["state", "title"].map(|name| terminal::field(&message["alert"], name));
-            paint.faint(&format!("alert, {state}: {title}"))
-        }
-        "channel_created" => paint.faint("created the channel"),
-        "channel_removed" => paint.faint("removed the channel"),
-        "conversation_read" => paint.faint("read the channel"),
-        "messages_moved" if event.json["moved_in"].is_string() => paint.faint("moved a thread to the channel"),
-        "messages_moved" => paint.faint("moved a thread to another channel"),
-        "messages_imported" => paint.faint("imported messages"),
-        other => paint.faint(&terminal::safe(other)),
-    };
+    let what = if event.r#type == "message_posted" { text } else { paint.faint(&change(event, &text)) };
     format!("{at}  {channel_label}  {user}  {what}")
+}
+
+/// Later releases add types of events, so an unknown one is shown by its name.
+fn change(event: &EventJson<'_>, text: &str) -> String {
+    let reaction = terminal::safe_or_empty(event.reaction);
+    match event.r#type {
+        "message_starred" => format!("starred: {text}"),
+        "message_unstarred" => format!("took the star back: {text}"),
+        "message_edited" => format!("changed the text: {text}"),
+        "reaction_added" => format!(":{reaction}: to: {text}"),
+        "reaction_removed" => format!("took :{reaction}: back: {text}"),
+        "message_deleted" => "deleted a message".to_owned(),
+        "alert_changed" if let Some(alert) = event.message.as_ref().and_then(|message| message.alert.as_ref()) => {
+            format!("alert, {}: {}", alert.state, terminal::safe(&alert.title))
+        }
+        "channel_created" => "created the channel".to_owned(),
+        "channel_removed" => "removed the channel".to_owned(),
+        "conversation_read" => "read the channel".to_owned(),
+        "messages_moved" if event.moved_in.is_some() => "moved a thread to the channel".to_owned(),
+        "messages_moved" => "moved a thread to another channel".to_owned(),
+        "messages_imported" => "imported messages".to_owned(),
+        other => terminal::safe(other),
+    }
 }
 
 #[cfg(test)]
@@ -108,16 +120,21 @@ mod tests {
     use super::*;
     use serde_json::json;
 
+    fn shown(paint: Paint) -> String {
+        let at = "2026-12-19T20:46:42.750501Z";
+        let message = json!({ "id": "1700000000.000001", "channel": "general", "user": "ada", "text": "a\x1b[2J\nb", "posted_at": at });
+        let event = json!({ "id": "3-7-0", "type": "message_posted", "at": at, "user": "ada", "message": message });
+        line(&decode(&event).expect("an event"), &ChannelNames::default(), paint)
+    }
+
     #[test]
-    fn an_event_is_a_line_and_user_text_cannot_move_the_cursor() {
-        let json = json!({
-            "id": "3-7-0", "type": "message_posted", "at": "2026-12-19T20:46:42.750501Z", "user": "ada",
-            "message": { "id": "1", "channel": "general", "user": "ada", "text": "a\x1b[2J\nb", "posted_at": "", "starred_by": [] },
-        });
-        let event = Event { json: json.clone(), ..serde_json::from_value(json).expect("an event") };
-        let shown = line(&event, Paint { is_on: false });
-        assert_eq!(shown, "20:46:42  #general  ada  a\\u{1b}[2J\n    b");
-        assert!(line(&event, Paint { is_on: true }).starts_with("\x1b[2m20:46:42\x1b[0m  "));
-        assert!(line(&Event { json: json!({}), ..event }, Paint { is_on: false }).contains('#'), "without a time");
+    fn user_text_cannot_move_the_cursor() {
+        assert_eq!(shown(Paint { is_on: false }), "20:46:42  #general  ada  a\\u{1b}[2J\n    b");
+    }
+
+    #[test]
+    fn a_terminal_gets_colours() {
+        let line = shown(Paint { is_on: true });
+        assert!(line.starts_with("\x1b[2m20:46:42\x1b[0m  "), "{line:?}");
     }
 }

@@ -1,9 +1,10 @@
 //! Fetches the state of the cluster for `status` and `why`: from a gateway, or with `--config` from the peer ports.
 //!
-//! A closed cluster without a quorum cannot check tokens, and its gateways may be down. The peer ports need only the
+//! A cluster without a quorum cannot check tokens, and its gateways may be down. The peer ports need only the
 //! cluster's secret. Both ways give the JSON of the client API.
 
 use crate::cli::chat::api::Target;
+use crate::cli::common::channel_names::ChannelLookup;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::{self, Wanted};
 use crate::cli::common::{CommandError, input};
@@ -14,14 +15,18 @@ use lockstep_actors::wall_clock::now;
 use lockstep_api::v1::cluster::change_json::ChangesJson;
 use lockstep_api::v1::cluster::state_json::ClusterJson;
 use lockstep_api::v1::jobs::{JobList, warnings};
-use lockstep_api::v1::machines::MachineList;
+use lockstep_api::v1::machines::{MachineJson, MachineList};
+use lockstep_api::v1::risks::RiskList;
 use lockstep_api::v1::storage::StorageJson;
-use lockstep_chat::ReadFileUsage;
+use lockstep_chat::{ChannelName, ReadFileUsage};
 use lockstep_client::{Client, Error, call};
 use lockstep_console::typed_path;
 use lockstep_gateway::maintenance::risks;
 use lockstep_gateway::maintenance::{Findings, Stored, problems};
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+use std::collections::BTreeMap;
+use std::ops::Not;
 use std::path::PathBuf;
 use std::time::Duration;
 use tokio::time::timeout;
@@ -48,10 +53,26 @@ pub enum Inspector {
     PeerPorts(Box<Operator>),
 }
 
+/// The fields that only a machine of the cluster knows.
+#[derive(Serialize, Deserialize)]
+pub struct LocalFacts {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    dns_problem: Option<String>,
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub is_rehearsal: bool,
+}
+
+/// The fields of [`MachineList`] that need no primary.
+#[derive(Serialize, Deserialize)]
+pub struct MachineFacts {
+    pub machines: Vec<MachineJson>,
+    problems: Vec<problems::Problem>,
+}
+
 /// As `GET /v1/risks`, or null if the cluster gives no answer soon.
 async fn risks_of(operator: &Operator, stored: &Stored) -> Value {
     match timeout(ADMINS_TIMEOUT, risks::read(&operator.service(), stored, operator.own_file_limits)).await {
-        Ok(Ok(risks)) => json!({ "risks": risks }),
+        Ok(Ok(risks)) => json!(RiskList { risks }),
         _ => Value::Null,
     }
 }
@@ -80,7 +101,7 @@ impl Inspector {
     }
 
     /// The fields of `GET /v1/jobs` and `GET /v1/machines`. They are missing if the caller is no admin, or if the cluster
-    /// gives no answer at once. Only a machine of the cluster adds `dns_problem` and `is_rehearsal`.
+    /// does not respond at once. The peer ports always give [`LocalFacts`] and [`MachineFacts`].
     pub async fn for_admins(&self, serves: bool) -> Vec<Value> {
         match self {
             Self::Gateways(_) if !serves => Vec::new(),
@@ -96,15 +117,18 @@ impl Inspector {
                 let read = OptionFuture::from(serves.then(|| timeout(ADMINS_TIMEOUT, read)));
                 let (report, stored) = tokio::join!(operator.gateway.cluster(), read);
                 let dns = operator.dns_problem(&report).await;
-                let mut fields = Vec::from_iter(dns.as_ref().map(|problem| json!({ "dns_problem": problem })));
-                fields.extend(operator.is_rehearsal().then(|| json!({ "is_rehearsal": true })));
+                let mut fields =
+                    vec![json!(LocalFacts { dns_problem: dns.clone(), is_rehearsal: operator.is_rehearsal() })];
                 match stored {
                     Some(Ok(Ok((stored, warnings)))) => fields.extend([
                         risks_of(operator, &stored).await,
                         json!(JobList::new(&crate::jobs::specs(), &stored, warnings, &report)),
                         json!(MachineList::new(&report, &stored, &Findings { dns, ..Findings::default() })),
                     ]),
-                    _ => fields.push(json!({ "problems": problems::of_report(&report, dns, now()) })),
+                    _ => fields.push(json!(MachineFacts {
+                        machines: MachineJson::all(&report, &BTreeMap::new(), &Findings::default()),
+                        problems: problems::of_report(&report, dns, now()),
+                    })),
                 }
                 fields
             }
@@ -135,6 +159,15 @@ impl Inspector {
                 let changes = operator.gateway.view_changes(limit as usize).await;
                 Ok(json!(ChangesJson::from(&changes.ok_or_else(|| CommandError::unavailable(&report))?[..])))
             }
+        }
+    }
+}
+
+impl ChannelLookup for Inspector {
+    async fn current_name(&self, key: &ChannelName) -> Option<String> {
+        match self {
+            Self::Gateways(client) => client.current_name(key).await,
+            Self::PeerPorts(operator) => operator.current_name(key).await,
         }
     }
 }

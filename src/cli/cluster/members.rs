@@ -275,7 +275,7 @@ impl Operator {
         format!("{gateway} had no vote; the cluster does not expect it any more")
     }
 
-    /// The removal stands even if the cluster cannot store its entry in the audit trail.
+    /// The removal stands even if the cluster cannot store its entry in the audit log.
     async fn record_removal(&self, process: &str) {
         if let Ok(name) = Label::new(process) {
             let _ = self.service().record(Act::Removal { name }).await;

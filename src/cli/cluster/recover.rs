@@ -51,18 +51,6 @@ pub struct Arguments {
     confirmation: Confirmation,
 }
 
-impl From<StorageError> for CommandError {
-    fn from(error: StorageError) -> Self {
-        Self::new(error.to_string())
-    }
-}
-
-impl From<TableError> for CommandError {
-    fn from(error: TableError) -> Self {
-        StorageError::from(error).into()
-    }
-}
-
 /// Asks on the terminal, and recovers or changes nothing.
 pub fn run(arguments: &Arguments) -> Result<ExitCode, CommandError> {
     let config = settings_file::find(arguments.config.as_deref(), Wanted::DataNode)?;

@@ -24,7 +24,7 @@ pub async fn run(Arguments { config }: Arguments) -> Result<ExitCode, CommandErr
     let hosts = BTreeSet::from_iter(service.change_metadata(Certificates::ask_for_renewal).await?);
     if hosts.is_empty() {
         return Err(CommandError::new(
-            "this cluster has ordered no certificate. To renew one of your own, see docs/run/tls.md",
+            "this cluster has ordered no certificate. To renew one of your own, see docs/operate/separate-processes.md",
         ));
     }
     let hosts = safe(&Vec::from_iter(hosts).join(", "));

@@ -23,7 +23,7 @@ const STEPS: &str = "The machine has access to all data until you replace the cl
   2. Run `lockstep prepare-stop`, and stop all processes.
   3. For each process that stays, copy `secret`, `authority.pem`, `certificate.pem` and `key.pem` from its folder in `new-keys` over its own.
   4. Start those processes. Clients that trust `authority-for-clients.pem` need the new one.
-For processes that `init` did not write, see \"Replace the secret\" in docs/run/separate-processes.md.";
+For processes that `init` did not write, see \"Replace the secret\" in docs/operate/separate-processes.md.";
 
 const AFTER_UPGRADE: &str =
     "The machine has access to all data until `lockstep upgrade`, which replaces the cluster's secret.";

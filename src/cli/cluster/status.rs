@@ -1,19 +1,29 @@
 //! `lockstep status`: the state of the cluster on one screen. Exit code 0 healthy, 1 degraded, 2 not serving.
 
 pub mod delays;
+mod details;
 mod jobs;
+mod machines;
 mod problems;
 mod risks;
 mod screen;
 mod storage;
 
-use super::inspector::{Connection, Inspector};
+use super::inspector::{Connection, Inspector, LocalFacts, MachineFacts};
 use crate::cli::common::CommandError;
+use crate::cli::common::channel_names::ChannelNames;
 use crate::cli::common::interruption::INTERRUPTED;
-use crate::cli::common::terminal::{field, print};
+use crate::cli::common::responses::decode;
+use crate::cli::common::terminal::print;
 use clap::Args;
+use lockstep_api::v1::cluster::state_json::{ClusterJson, NodeState, WitnessState};
+use lockstep_api::v1::jobs::{JobJson, JobList};
+use lockstep_api::v1::machines::MachineJson;
+use lockstep_api::v1::risks::RiskList;
+use lockstep_api::v1::storage::StorageJson;
 use lockstep_console::output::{self, complain};
 use lockstep_gateway::maintenance::chores::{BACKUP, CERTIFICATE};
+use lockstep_gateway::maintenance::risks::Risk;
 use lockstep_protocol::disk_level::DiskLevel;
 use serde_json::Value;
 use std::cell::Cell;
@@ -33,7 +43,10 @@ pub struct Arguments {
     /// Refresh at this interval in seconds, until Ctrl-C
     #[arg(long, value_name = "SECONDS", num_args = 0..=1, default_missing_value = "2", value_parser = clap::value_parser!(u64).range(1..=3_600))]
     watch: Option<u64>,
-    /// Also show what takes the room on the disks [default: while a disk fills up]
+    /// Also show each process, the current view of the replication protocol, and its last changes
+    #[arg(long)]
+    details: bool,
+    /// Also show what uses the space on the disks [default: while a disk fills up]
     #[arg(long)]
     storage: bool,
     /// Also show all jobs, and the gateways that run them
@@ -63,42 +76,34 @@ pub enum Health {
 }
 
 impl Health {
-    /// Judges the answer of `GET /v1/cluster`. A witness that waits for a place in the view is not missing.
-    pub fn of(cluster: &Value) -> Self {
-        let states = |name: &str| -> Vec<String> {
-            cluster[name].as_array().into_iter().flatten().map(|node| field(node, "state")).collect()
-        };
-        let (nodes, witnesses) = (states("nodes"), states("witnesses"));
-        if !nodes.iter().any(|state| state == "primary") {
+    /// A witness that waits for a place in the view is not missing.
+    pub fn of(cluster: &ClusterJson<'_>) -> Self {
+        if !cluster.nodes.iter().any(|node| node.state == NodeState::Primary) {
             return Self::NotServing;
         }
-        if cluster["outlook"]["too_few_copies"] == true {
+        if cluster.outlook.as_ref().is_some_and(|outlook| outlook.too_few_copies) {
             return Self::NoWrites;
         }
-        if cluster["disk_problem"]["room"] == DiskLevel::NoTexts.name() {
+        if cluster.disk_problem.as_ref().is_some_and(|disks| disks.disk_level == DiskLevel::NoTexts.name()) {
             return Self::DisksFull;
         }
-        let all_in = nodes.iter().all(|state| state == "primary" || state == "replica");
-        let lacks_gateway = cluster["missing_gateways"].as_array().is_some_and(|missing| !missing.is_empty());
-        let missing = !all_in || lacks_gateway || witnesses.iter().any(|state| state == "offline");
-        let fails = |job: &Value| (job["name"] == BACKUP || job["name"] == CERTIFICATE) && !job["trouble"].is_null();
-        if missing {
-            Self::Degraded
-        } else if cluster["jobs"].as_array().is_some_and(|jobs| jobs.iter().any(fails)) {
-            Self::ChoreFails
-        } else {
-            Self::Healthy
-        }
+
+        let is_complete =
+            cluster.nodes.iter().all(|node| matches!(node.state, NodeState::Primary | NodeState::Replica))
+                && cluster.witnesses.iter().all(|witness| witness.state != WitnessState::Offline)
+                && cluster.missing_gateways.is_empty();
+        if is_complete { Self::Healthy } else { Self::Degraded }
     }
 
-    fn word(self) -> &'static str {
+    /// Completes the sentence "Lockstep is ...".
+    fn words(self) -> &'static str {
         match self {
             Self::Healthy => "healthy",
-            Self::Degraded => "degraded: it serves, but a member is missing",
-            Self::ChoreFails => "degraded: a certificate or a nightly backup fails",
-            Self::NoWrites => "NOT SERVING WRITES: too few copies",
+            Self::Degraded => "degraded: it serves requests, but a data node or a gateway is missing",
+            Self::ChoreFails => "degraded: a certificate renewal or a nightly backup has failed",
+            Self::NoWrites => "NOT SERVING WRITES: too few data nodes are running",
             Self::DisksFull => "NOT SERVING WRITES: the disks are full",
-            Self::NotServing => "NOT SERVING: no primary",
+            Self::NotServing => "NOT SERVING: no data node can act as the primary",
         }
     }
 
@@ -111,17 +116,51 @@ impl Health {
     }
 }
 
+/// All that one screen shows. The parts for admins are missing if the caller is none, or if the cluster does not serve.
+struct State<'a> {
+    cluster: ClusterJson<'a>,
+    machines: Vec<MachineJson>,
+    jobs: Option<JobList<'a>>,
+    risks: Vec<Risk>,
+    is_rehearsal: bool,
+}
+
+impl<'a> State<'a> {
+    /// `fields` has the fields of several responses, as `--json` prints them.
+    fn decode(fields: &'a Value) -> Result<Self, CommandError> {
+        Ok(Self {
+            cluster: decode(fields)?,
+            machines: decode(fields).map(|facts: MachineFacts| facts.machines).unwrap_or_default(),
+            jobs: decode(fields).ok(),
+            risks: decode(fields).map(|list: RiskList| list.risks).unwrap_or_default(),
+            is_rehearsal: decode::<LocalFacts>(fields)?.is_rehearsal,
+        })
+    }
+
+    fn health(&self) -> Health {
+        let fails = |job: &JobJson<'_>| [BACKUP, CERTIFICATE].contains(&job.name) && job.trouble.is_some();
+        match Health::of(&self.cluster) {
+            Health::Healthy if self.jobs.iter().flat_map(|list| &list.jobs).any(fails) => Health::ChoreFails,
+            health => health,
+        }
+    }
+
+    fn warnings(&self) -> &[&str] {
+        self.jobs.as_ref().map_or(&[], |list| &list.warnings)
+    }
+}
+
 pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let inspector = match Inspector::new(&arguments.connection) {
         Ok(inspector) => inspector,
         Err(failure) => return Ok(not_serving(&failure)),
     };
-    let Some(seconds) = arguments.watch else { return once(&inspector, &arguments, "").await };
+    let Some(seconds) = arguments.watch else { return Ok(once(&inspector, &arguments, "").await) };
     let clear = if std::io::stdout().is_terminal() { CLEAR } else { "" };
     let code = Cell::new(ExitCode::from(INTERRUPTED));
     let screens = async {
         while !output::is_gone() {
-            code.set(once(&inspector, &arguments, clear).await?);
+            code.set(once(&inspector, &arguments, clear).await);
             tokio::time::sleep(Duration::from_secs(seconds)).await;
         }
         Ok(ExitCode::SUCCESS)
@@ -151,46 +190,65 @@ async fn after_view_change(
     wait: Duration,
     ask: impl AsyncFn() -> Result<Value, CommandError>,
 ) -> Result<Value, CommandError> {
-    let mut cluster = ask().await?;
     let end = Instant::now() + wait;
-    while Health::of(&cluster) == Health::NotServing && cluster["outlook"]["can_serve"] == true && Instant::now() < end
-    {
+    loop {
+        let response = ask().await?;
+        let cluster: ClusterJson<'_> = decode(&response)?;
+        let is_changing =
+            Health::of(&cluster) == Health::NotServing && cluster.outlook.is_some_and(|outlook| outlook.can_serve);
+        if !is_changing || Instant::now() >= end {
+            return Ok(response);
+        }
         tokio::time::sleep(POLL).await;
-        cluster = ask().await?;
     }
-    Ok(cluster)
 }
 
-/// One screen, and its exit code.
-async fn once(inspector: &Inspector, arguments: &Arguments, clear: &str) -> Result<ExitCode, CommandError> {
-    let mut answer = match settled(inspector).await {
-        Ok(answer) => answer,
-        Err(failure) => {
-            output::write(clear);
-            return Ok(not_serving(&failure));
-        }
-    };
-    for fields in inspector.for_admins(Health::of(&answer) != Health::NotServing).await {
-        if let (Value::Object(fields), Some(all)) = (fields, answer.as_object_mut()) {
-            all.extend(fields);
-        }
-    }
-
-    let health = Health::of(&answer);
-    if answer.is_object() && (arguments.storage || !answer["disk_problem"].is_null()) {
-        answer["storage"] = if health == Health::NotServing { Value::Null } else { inspector.storage().await.into() };
-    }
-
+/// Prints one screen, and returns its exit code.
+async fn once(inspector: &Inspector, arguments: &Arguments, clear: &str) -> ExitCode {
+    let gathered = gather(inspector, arguments).await;
     output::write(clear);
-    let width = terminal_size_of(std::io::stdout()).map(|(Width(columns), _)| usize::from(columns));
-    let mut lines = screen::screen(&answer, health, width);
-    if arguments.jobs {
-        lines.extend(jobs::lines(&answer));
+    match gathered {
+        Ok((fields, lines, code)) => {
+            print(arguments.connection.target.json, &fields, lines);
+            code
+        }
+        Err(failure) => not_serving(&failure),
     }
-    print(arguments.connection.target.json, &answer, lines);
+}
 
-    let has_problem = ["problems", "warnings"].iter().any(|name| !screen::list(&answer, name).is_empty());
-    Ok(ExitCode::from(health.code().max(u8::from(arguments.strict && has_problem))))
+/// The JSON, the lines and the exit code of one screen.
+async fn gather(inspector: &Inspector, arguments: &Arguments) -> Result<(Value, Vec<String>, ExitCode), CommandError> {
+    let mut fields = settled(inspector).await?;
+    let cluster: ClusterJson<'_> = decode(&fields)?;
+    let serves = Health::of(&cluster) != Health::NotServing;
+    let shows_storage = arguments.storage || cluster.disk_problem.is_some();
+
+    for more in inspector.for_admins(serves).await {
+        if let (Value::Object(more), Some(all)) = (more, fields.as_object_mut()) {
+            all.extend(more);
+        }
+    }
+    let storage = if shows_storage && serves { inspector.storage().await } else { None };
+    if shows_storage {
+        fields["storage"] = storage.clone().into();
+    }
+
+    let state = State::decode(&fields)?;
+    let width = terminal_size_of(std::io::stdout()).map_or(usize::MAX, |(Width(columns), _)| usize::from(columns));
+    let mut lines = screen::lines(&state, arguments.details, width);
+    if shows_storage {
+        let storage: Option<StorageJson<'_>> = storage.as_ref().map(decode).transpose()?;
+        let names =
+            ChannelNames::of(inspector, storage.iter().flat_map(|all| &all.channels).map(|one| one.channel)).await;
+        lines.extend(storage::lines(&state.cluster, storage.as_ref(), &names));
+    }
+    if arguments.jobs {
+        lines.extend(jobs::all_lines(state.jobs.as_ref()));
+    }
+
+    let has_problem = !state.cluster.problems.is_empty() || !state.warnings().is_empty();
+    let code = state.health().code().max(u8::from(arguments.strict && has_problem));
+    Ok((fields, screen::wrapped(&lines, width), code.into()))
 }
 
 #[cfg(test)]
@@ -198,6 +256,7 @@ mod tests {
     use super::*;
     use serde_json::json;
 
+    /// The response of `GET /v1/cluster` for data nodes and witnesses in these states.
     pub fn cluster(nodes: &[&str], witnesses: &[&str]) -> Value {
         let node =
             |(n, state): (usize, &&str)| json!({"id": n + 1, "address": "127.0.0.1:1", "state": state, "lag": 0});
@@ -207,25 +266,34 @@ mod tests {
             "view": {"number": 7, "primary": 1, "replicas": [1, 2], "witnesses": ["gateway-1"]},
             "nodes": nodes.iter().enumerate().map(node).collect::<Vec<_>>(),
             "witnesses": witnesses.iter().map(witness).collect::<Vec<_>>(),
-            "sync": null,
+            "outlook": {
+                "text": "any one data node may fail", "can_serve": true, "too_few_copies": false, "at_once": 1, "one_by_one": 1,
+                "needed": [], "waits_for": [],
+            },
             "changes": [{"view": 7, "at": "2023-11-14T22:13:20.000123Z", "cause": "node 2 is silent", "stall_ms": 140}],
+            "gateways": [], "missing_gateways": [], "certificates": [], "tls_optional": [], "delays": [], "stalls": [],
+            "backlogs": [], "problems": [],
         })
+    }
+
+    fn health(response: &Value) -> Health {
+        Health::of(&decode(response).expect("a cluster"))
     }
 
     #[tokio::test]
     async fn a_short_view_change_is_no_outage() {
-        let health = async |can_serve: bool, wait: Duration| {
+        let settled = async |can_serve: bool, wait: Duration| {
             let state = Cell::new("replica");
             let ask = async || {
                 let mut cluster = cluster(&[state.replace("primary")], &[]);
-                cluster["outlook"] = json!({"can_serve": can_serve});
+                cluster["outlook"]["can_serve"] = can_serve.into();
                 Ok(cluster)
             };
-            after_view_change(wait, ask).await.ok().as_ref().map(Health::of)
+            health(&after_view_change(wait, ask).await.expect("a response"))
         };
-        assert_eq!(health(true, VIEW_CHANGE_WAIT).await, Some(Health::Healthy));
-        assert_eq!(health(true, Duration::ZERO).await, Some(Health::NotServing), "the change lasts");
-        assert_eq!(health(false, VIEW_CHANGE_WAIT).await, Some(Health::NotServing), "without a quorum");
+        assert_eq!(settled(true, VIEW_CHANGE_WAIT).await, Health::Healthy);
+        assert_eq!(settled(true, Duration::ZERO).await, Health::NotServing, "the change lasts");
+        assert_eq!(settled(false, VIEW_CHANGE_WAIT).await, Health::NotServing, "without a quorum");
     }
 
     #[test]
@@ -238,10 +306,14 @@ mod tests {
             (&["replica", "replica"], &["voting"], 2),
             (&[], &[], 2),
         ] {
-            assert_eq!(Health::of(&cluster(nodes, witnesses)).code(), code, "{nodes:?} {witnesses:?}");
+            assert_eq!(health(&cluster(nodes, witnesses)).code(), code, "{nodes:?} {witnesses:?}");
         }
+    }
+
+    #[test]
+    fn a_primary_with_too_few_copies_serves_no_writes() {
         let mut alone = cluster(&["primary"], &[]);
-        alone["outlook"] = json!({"too_few_copies": true});
-        assert_eq!(Health::of(&alone), Health::NoWrites, "`replication.min_replicas` is more than one");
+        alone["outlook"]["too_few_copies"] = true.into();
+        assert_eq!(health(&alone), Health::NoWrites);
     }
 }

@@ -4,10 +4,11 @@
 use super::inspector::{Connection, Inspector};
 use super::status;
 use crate::cli::common::CommandError;
-use crate::cli::common::terminal::{field, print};
+use crate::cli::common::responses::decode;
+use crate::cli::common::terminal::{print, safe};
 use clap::Args;
-use lockstep_console::output::say;
-use serde_json::Value;
+use lockstep_api::v1::cluster::change_json::ChangesJson;
+use lockstep_api::v1::cluster::state_json::ClusterJson;
 use std::process::ExitCode;
 
 #[derive(Debug, Args)]
@@ -22,57 +23,59 @@ pub struct Arguments {
 pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let Arguments { limit, connection } = arguments;
     let inspector = Inspector::new(&connection)?;
-    // The loss of a quorum is not among the changes, because no view can be decided without one.
-    let cluster = if connection.target.json { Value::Null } else { status::settled(&inspector).await? };
-    let answer = inspector.changes(limit).await?;
-    print(connection.target.json, &answer, lines(&answer, &cluster));
-    for node in cluster["delays"].as_array().into_iter().flatten().filter(|node| !node["slow"].is_null()) {
-        say(format_args!("Now: node {} is slow: {}", field(node, "node"), field(&node["slow"], "text")));
+    if connection.target.json {
+        print(true, &inspector.changes(limit).await?, []);
+        return Ok(ExitCode::SUCCESS);
     }
-    if cluster["outlook"]["can_serve"] == false {
-        say(format_args!("Now: {}", field(&cluster["outlook"], "text")));
-    }
+
+    let state = status::settled(&inspector).await?;
+    let cluster: ClusterJson<'_> = decode(&state)?;
+    let response = inspector.changes(limit).await?;
+    let ChangesJson { changes } = decode(&response)?;
+
+    let changes = changes.iter().map(|change| (change.at.as_str(), change.text.as_str()));
+    let stalls = cluster.stalls.iter().map(|stall| (stall.at.as_str(), stall.text.as_str()));
+    print(false, &response, history(changes.collect(), stalls.collect()).into_iter().chain(present(&cluster)));
     Ok(ExitCode::SUCCESS)
 }
 
-/// The changes, and the stalls since the first of them.
-fn lines(answer: &Value, cluster: &Value) -> Vec<String> {
-    let timed = |list: &Value| -> Vec<(String, String)> {
-        let all = list.as_array().into_iter().flatten().rev();
-        all.map(|one| (instant(&field(one, "at")), field(one, "text"))).collect()
-    };
-    let mut all = timed(&answer["changes"]);
-    for stall in timed(&cluster["stalls"]) {
-        // The changes stay in the order of their views, whatever the clocks said.
-        if let Some(before) = all.iter().rposition(|(at, _)| *at <= stall.0) {
-            all.insert(before + 1, stall);
-        }
-    }
-    all.into_iter().map(|(at, text)| format!("{at} {text}")).collect()
+/// The loss of a quorum is not among the changes, because no view can be decided without one.
+fn present(cluster: &ClusterJson<'_>) -> Vec<String> {
+    let slow =
+        cluster.delays.iter().filter_map(|one| Some(format!("node {} is slow: {}", one.node, one.slow.as_ref()?.text)));
+    let outage = cluster.outlook.iter().filter(|outlook| !outlook.can_serve).map(|outlook| outlook.text.clone());
+    slow.chain(outage).map(|text| format!("Now: {}", safe(&text))).collect()
 }
 
-/// `2023-11-14T22:13:20.000123Z` as `2023-11-14 22:13:20.000`.
-fn instant(rfc_3339: &str) -> String {
-    rfc_3339.chars().take(23).map(|c| if c == 'T' { ' ' } else { c }).collect()
+/// A time in RFC 3339, and a sentence.
+type Timed<'a> = (&'a str, &'a str);
+
+/// The changes, and the stalls since the first of them. Both come with the newest first.
+fn history<'a>(mut changes: Vec<Timed<'a>>, stalls: Vec<Timed<'a>>) -> Vec<String> {
+    changes.reverse();
+    for stall in stalls.into_iter().rev() {
+        // The changes stay in the order of their views, whatever the clocks said.
+        if let Some(before) = changes.iter().rposition(|(at, _)| *at <= stall.0) {
+            changes.insert(before + 1, stall);
+        }
+    }
+    changes.into_iter().map(|(at, text)| safe(&format!("{:.23} {text}", at.replace('T', " ")))).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
 
     #[test]
     fn the_newest_change_comes_last_with_its_millisecond() {
-        let change = |at: &str, text: &str| json!({"at": at, "text": text});
-        let answer = json!({"changes": [
-            change("2026-11-23T14:03:07.120999Z", "node 3 died\u{1b}[2J"),
-            change("2026-11-23T14:00:00.000001Z", "node 3 founded the cluster"),
-        ]});
+        let changes = vec![
+            ("2026-11-23T14:03:07.120999Z", "node 3 died\u{1b}[2J"),
+            ("2026-11-23T14:00:00.000001Z", "node 3 founded the cluster"),
+        ];
+        let stalls =
+            vec![("2026-11-23T14:01:00.000000Z", "writes stood still"), ("2026-11-22T14:01:00.000000Z", "earlier")];
         assert_eq!(
-            lines(
-                &answer,
-                &json!({"stalls": [change("2026-11-23T14:01:00.000000Z", "writes stood still"), change("2026-11-22T14:01:00.000000Z", "earlier")]})
-            ),
+            history(changes, stalls),
             [
                 "2026-11-23 14:00:00.000 node 3 founded the cluster",
                 "2026-11-23 14:01:00.000 writes stood still",

@@ -1,11 +1,15 @@
 //! The error of a command, with its exit code.
 
+use super::interruption::INTERRUPTED;
 use super::terminal::safe;
 use lockstep_chat::Invalid;
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::provisioning::ldap::SyncError;
 use lockstep_gateway::service::files::bucket::BucketError;
 use lockstep_protocol::operation::OperationError;
+use lockstep_protocol::storage::StorageError;
+use lockstep_protocol::storage::kv::TableError;
+use std::io;
 use std::path::Path;
 
 /// The error of a command, as a sentence for people.
@@ -13,26 +17,52 @@ use std::path::Path;
 #[error("{text}")]
 pub struct CommandError {
     pub text: String,
-    pub exit_code: u8,
+    pub kind: CommandErrorKind,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CommandErrorKind {
+    /// A wrong or incomplete command line, which clap could not recognize.
+    Usage,
+    Interrupted,
+    DiskFull,
+    Other,
 }
 
 impl CommandError {
     pub fn new(text: impl Into<String>) -> Self {
-        Self { text: text.into(), exit_code: 1 }
+        Self { text: text.into(), kind: CommandErrorKind::Other }
     }
 
-    /// Adds the folder and the remedy if its disk is full. The storage engine's errors have only a text.
+    pub fn usage(text: impl Into<String>) -> Self {
+        Self { text: text.into(), kind: CommandErrorKind::Usage }
+    }
+
+    pub fn interrupted(text: impl Into<String>) -> Self {
+        Self { text: text.into(), kind: CommandErrorKind::Interrupted }
+    }
+
+    /// A file cannot be read or written. `text` describes the error.
+    pub fn of_io(error: &io::Error, text: String) -> Self {
+        let is_full = error.kind() == io::ErrorKind::StorageFull;
+        Self { text, kind: if is_full { CommandErrorKind::DiskFull } else { CommandErrorKind::Other } }
+    }
+
+    pub fn exit_code(&self) -> u8 {
+        match self.kind {
+            CommandErrorKind::DiskFull | CommandErrorKind::Other => 1,
+            CommandErrorKind::Usage => 2,
+            CommandErrorKind::Interrupted => INTERRUPTED,
+        }
+    }
+
+    /// Adds the folder and the remedy if its disk is full.
     pub fn writing_in(self, folder: &Path) -> Self {
-        if !self.text.contains("No space left on device") && !self.text.contains("StorageFull") {
+        if self.kind != CommandErrorKind::DiskFull {
             return self;
         }
         let remedy = "Free some space there, or choose another place. The unfinished files are deleted";
-        Self::new(format!("the disk of {} is full. {remedy}", folder.display()))
-    }
-
-    /// A wrong or incomplete command line, which clap could not recognize.
-    pub fn usage(text: impl Into<String>) -> Self {
-        Self { text: text.into(), exit_code: 2 }
+        Self { text: format!("the disk of {} is full. {remedy}", folder.display()), ..self }
     }
 
     pub fn unexpected_answer() -> Self {
@@ -67,6 +97,22 @@ impl From<ApiError> for CommandError {
 impl From<SyncError> for CommandError {
     fn from(error: SyncError) -> Self {
         if let SyncError::Cluster(failure) = error { failure.into() } else { Self::new(safe(&error.to_string())) }
+    }
+}
+
+impl From<StorageError> for CommandError {
+    fn from(error: StorageError) -> Self {
+        let is_full = matches!(error, StorageError::Table(TableError::DiskFull(_)));
+        Self {
+            text: error.to_string(),
+            kind: if is_full { CommandErrorKind::DiskFull } else { CommandErrorKind::Other },
+        }
+    }
+}
+
+impl From<TableError> for CommandError {
+    fn from(error: TableError) -> Self {
+        StorageError::from(error).into()
     }
 }
 

@@ -18,8 +18,13 @@ pub fn read(source: impl Read, name: &str, bytes_max: usize) -> Result<String, C
 
     let text = decode(&bytes, UTF_8).strict();
     let text = text.map_err(|error| CommandError::new(format!("{name} {error}. Convert it to UTF-8")))?;
-    let text = text.replace("\r\n", "\n");
+    let text = with_unix_line_ends(&text);
     Ok(text.strip_suffix('\n').unwrap_or(&text).to_owned())
+}
+
+/// A shell's `$(...)` removes the last `\n` of a Windows file, but leaves the `\r` before it.
+pub fn with_unix_line_ends(text: &str) -> String {
+    text.strip_suffix('\r').unwrap_or(text).replace("\r\n", "\n")
 }
 
 pub fn standard(bytes_max: usize) -> Result<String, CommandError> {
@@ -30,7 +35,7 @@ pub fn standard(bytes_max: usize) -> Result<String, CommandError> {
 pub fn line(bytes_max: usize) -> Result<String, CommandError> {
     let next = std::io::stdin().lock().take(bytes_max as u64 + 1).split(b'\n').next().transpose();
     let bytes = next.map_err(|error| CommandError::new(format!("{STANDARD} cannot be read: {error}")))?;
-    Ok(read(bytes.unwrap_or_default().as_slice(), STANDARD, bytes_max)?.trim_end_matches('\r').to_owned())
+    read(bytes.unwrap_or_default().as_slice(), STANDARD, bytes_max)
 }
 
 /// The value without the quotes that an environment file leaves around it. An empty variable counts as unset.
@@ -48,6 +53,13 @@ mod tests {
         let utf_16 = Vec::from_iter("\u{feff}Grüße\r\nAda\r\n".encode_utf16().flat_map(u16::to_le_bytes));
         for bytes in ["Grüße\nAda\n".as_bytes(), &utf_16] {
             assert_eq!(read(bytes, "the input", 99).expect("text"), "Grüße\nAda");
+        }
+    }
+
+    #[test]
+    fn only_line_ends_lose_their_carriage_return() {
+        for (typed, read) in [("a\r\nb\r", "a\nb"), ("a\nb", "a\nb"), ("a\rb", "a\rb"), ("\r\n", "\n"), ("", "")] {
+            assert_eq!(with_unix_line_ends(typed), read, "{typed:?}");
         }
     }
 

@@ -1,5 +1,6 @@
 //! The parts that several groups of commands share. This folder imports no command.
 
+pub mod channel_names;
 pub mod confirmation;
 mod error;
 pub mod input;
@@ -8,6 +9,7 @@ pub mod operator;
 pub mod peer_key;
 pub mod progress;
 pub mod requests;
+pub mod responses;
 pub mod secret;
 pub mod settings_file;
 pub mod terminal;

@@ -10,7 +10,7 @@ use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{Answer, OperationError};
 use std::time::Duration;
 
-/// How long a command waits for its entry in the audit trail.
+/// How long a command waits for its entry in the audit log.
 const RECORD_TIMEOUT: Duration = Duration::from_secs(10);
 
 impl Operator {
@@ -43,12 +43,12 @@ impl Operator {
         Ok(self.read(ReadAccess).await?.has_accounts)
     }
 
-    /// Adds an act of a command to the audit trail. The command goes on without the entry: a backup must not depend on it.
+    /// Adds an act of a command to the audit log. The command goes on without the entry: a backup must not depend on it.
     pub async fn record(&self, act: Act) {
         let written = tokio::time::timeout(RECORD_TIMEOUT, self.service().record(act)).await;
         if !matches!(written, Ok(Ok(()))) {
             complain(format_args!(
-                "lockstep: the audit trail may lack this command, because the cluster takes no writes"
+                "lockstep: the audit log may lack this command, because the cluster takes no writes"
             ));
         }
     }

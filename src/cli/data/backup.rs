@@ -90,7 +90,11 @@ enum BackupCommand {
 
 impl From<BackupError> for CommandError {
     fn from(error: BackupError) -> Self {
-        Self::new(error.to_string())
+        if let BackupError::File(_, cause) = &error {
+            Self::of_io(cause, error.to_string())
+        } else {
+            Self::new(error.to_string())
+        }
     }
 }
 
@@ -168,7 +172,7 @@ impl<'a> FileBackup<'a> {
 
     async fn unless_stopped<T>(&self, work: impl Future<Output = Result<T, CommandError>>) -> Result<T, CommandError> {
         let text = "the backup was interrupted, and its unfinished file is removed".to_owned();
-        self.stop.run_until_cancelled(work).await.ok_or(CommandError { text, exit_code: INTERRUPTED })?
+        self.stop.run_until_cancelled(work).await.ok_or(CommandError::interrupted(text))?
     }
 
     async fn write(&self, source: &Source) -> Result<(Summary, u64), CommandError> {

@@ -73,11 +73,11 @@ struct ExportArguments {
 impl From<ExportError> for CommandError {
     fn from(error: ExportError) -> Self {
         match error {
-            ExportError::Stopped => Self {
-                text: "the export was interrupted, and its temporary files are removed".to_owned(),
-                exit_code: INTERRUPTED,
-            },
-            error => Self::new(error.to_string()),
+            ExportError::Stopped => {
+                Self::interrupted("the export was interrupted, and its temporary files are removed")
+            }
+            ExportError::File(ref cause) => Self::of_io(cause, error.to_string()),
+            ExportError::Table(error) => error.into(),
         }
     }
 }

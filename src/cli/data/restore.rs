@@ -73,7 +73,7 @@ pub struct Restore {
     /// For a stopped server of `serve` or `service`: move its data into a folder `before-…`
     #[arg(long)]
     replace: bool,
-    /// End all browser sessions and password links, and add the restore to the audit trail
+    /// End all browser sessions and password links, and add the restore to the audit log
     #[arg(long)]
     sign_out: bool,
     /// Take accounts, credentials, members and settings from the backup, too. That undoes a wrong removal or a thief's work, and every other change of access since the backup
@@ -154,7 +154,7 @@ impl Restore {
             let _ = remove(&draft); // The next restore tries again.
             failure.writing_in(directory)
         };
-        let founded = self.bootstrap_in(&draft, (&mut settings, config), &origin, &last).await.map_err(discard)?;
+        let founded = self.bootstrap_in(&draft, &mut settings, config, &origin, &last).await.map_err(discard)?;
 
         let mut doubts = if settings.outgoing.rehearsal { Vec::new() } else { founded.access.doubts() };
         doubts.extend((has_team && !founded.is_own_team).then(|| OTHER_TEAM.to_owned()));
@@ -185,7 +185,8 @@ impl Restore {
     async fn bootstrap_in(
         &self,
         draft: &Path,
-        (settings, config): (&mut Settings, &Path),
+        settings: &mut Settings,
+        config: &Path,
         origin: &Origin<'_>,
         last: &Summary,
     ) -> Result<Founded, CommandError> {
@@ -208,7 +209,7 @@ impl Restore {
             installer = fill(settings, draft, origin)?;
         }
 
-        let newer = Newer::find(installer.kv(), (origin, last), (settings, config)).await?;
+        let newer = Newer::find(installer.kv(), origin, last, settings, config).await?;
         installer.raise_old_version()?;
         let access = Access::decide(&mut installer, &newer.records, last.head.made_at, self.keep_access)?;
         let alerts = installer.restored()?.resume_alerts(&newer.ended_alerts)?;

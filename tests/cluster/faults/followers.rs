@@ -79,7 +79,7 @@ impl Followers {
     fn start(cluster: &Cluster, channels: &'static [&'static str], count: usize) -> Self {
         let after = eventually("a read", || position(&cluster.client(0).get("/v1/channels").ok()?));
         let urls: Vec<_> = cluster.client_ports.iter().map(|gateway| format!("http://{gateway}")).collect();
-        let client = Client::new(&urls.join(",")).expect("gateways").patient_for(WIDE).with_unreachable_timeout(WIDE);
+        let client = Client::new(&urls.join(",")).expect("gateways").with_timeout(WIDE).with_unreachable_timeout(WIDE);
         let total = Arc::new(OnceLock::new());
         let received: Vec<_> = (0..count).map(|_| Arc::new(AtomicU64::new(0))).collect();
         let followers = received.iter().enumerate().map(|(number, received)| {

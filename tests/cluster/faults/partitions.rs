@@ -105,7 +105,7 @@ fn any_two_voters_against_the_other_three() {
 }
 
 fn a_read_is_refused_or_fresh(cluster: &Cluster, gateway: usize, told: &Outcomes) {
-    let mut client = Client::new(cluster.client_ports[gateway]).patient_for(Duration::from_secs(2));
+    let mut client = Client::new(cluster.client_ports[gateway]).with_timeout(Duration::from_secs(2));
     let reply = client.get("/v1/channels/general/messages?limit=1");
     let newest = &told.acked.last().expect("one was acknowledged").0;
     let fresh = |text: &serde_json::Value| *text == newest.as_str();

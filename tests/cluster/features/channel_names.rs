@@ -1,6 +1,6 @@
 //! With accounts, a mistyped or ambiguous name never publishes a text.
 
-use crate::support::accounts::{Person, closed, command};
+use crate::support::accounts::{Person, closed, command, send};
 use crate::support::assistant::{Flow, allow, terms};
 use crate::support::harness::{Cluster, SMALL};
 use crate::support::http::Request;
@@ -144,4 +144,32 @@ fn an_operators_command_refuses_an_older_namesake_and_no_younger_one_stops_a_pro
         assert!(command(&cluster, None, &["webhook", "create", channel]).0, "{channel}");
     }
     assert_eq!(bob.asks("POST", "/v1/channels/builds/messages", &json!({ "text": "green" })).status, 201);
+}
+
+#[test]
+fn commands_show_the_current_name_of_a_renamed_channel() {
+    let (cluster, tokens) = closed(SMALL);
+    let token = tokens["admin"].as_str();
+    let run = |token, arguments: &[&str]| {
+        let (has_succeeded, output) = command(&cluster, token, arguments);
+        assert!(has_succeeded, "{arguments:?}: {output}");
+        output
+    };
+    run(Some(token), &["channels", "--create", "proj-x"]);
+    let posted: Value = run(Some(token), &["post", "proj-x", "launch", "--json"]).parse().expect("JSON");
+    run(Some(token), &["star", posted["message"]["id"].as_str().expect("an id")]);
+    run(None, &["group", "add", "crew", "--channels", "proj-x"]);
+    assert_eq!(send(&cluster, token, ("PATCH", "/v1/channels/proj-x"), json!({ "name": "apollo" })).status, 200);
+
+    for (token, arguments) in [
+        (Some(token), &["channels"][..]),
+        (Some(token), &["search", "launch"]),
+        (Some(token), &["stars"]),
+        (None, &["group", "list"]),
+        (None, &["retain", "apollo", "0"]),
+    ] {
+        let output = run(token, arguments);
+        assert!(output.contains("apollo"), "{arguments:?}: {output}");
+        assert!(!output.contains("proj-x"), "{arguments:?}: {output}");
+    }
 }

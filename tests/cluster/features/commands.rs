@@ -1,4 +1,4 @@
-//! The operator's commands for accounts, channels and webhooks, and their entries in the audit trail.
+//! The operator's commands for accounts, channels and webhooks, and their entries in the audit log.
 
 use crate::support::accounts::{closed, command, create_channel, get, operator, send};
 use crate::support::gate::eventually;

@@ -7,7 +7,7 @@ fn a_closed_cluster_that_lost_two_machines_names_the_missing_voters() {
     let mut site = Site::new(&[1, 2, 3], &[1, 2]);
     site.start(&["node-1", "node-2", "node-3", "gateway-1", "gateway-2"]);
     site.operate(&["auth", "on"]).is(0, &[]);
-    let whole = ["any two data nodes may fail at once", "Machines: any one of the 3 machines may fail"];
+    let whole = ["any two data nodes may fail at once", "High availability: any one of the 3 machines may fail"];
     site.wait_for(STATUS, 0, &whole);
     assert!(!site.operate(&["why"]).is(0, &["founded"]).contains("Now:"));
 
@@ -35,7 +35,7 @@ fn status_says_that_a_cluster_has_not_started_yet() {
         row.and_then(|row| row.split_whitespace().nth(2))
     };
     assert_eq!([state(1), state(2)], [Some("waiting"), Some("offline")], "{status}");
-    assert!(!status.contains("upgrade") && !status.contains("View -"), "{status}");
+    assert!(!status.contains("upgrade") && !status.contains("View"), "{status}");
     site.start(&["node-2"]);
     site.wait_for(STATUS, 0, &["healthy"]);
 }
@@ -47,7 +47,7 @@ fn a_missing_gateway_degrades_the_cluster_until_it_is_removed() {
     let mut site = Site::new(&[4, 2], &[1, 2, 3]);
     site.start(&["node-1", "node-2", "gateway-1"]);
     let gateway = |site: &Site, machine| format!("http://{}:8080", site.host(machine));
-    site.wait_for(&["status", "--gateway", &gateway(&site, 1)], 0, &["witnesses gateway-1"]);
+    site.wait_for(&["status", "--details", "--gateway", &gateway(&site, 1)], 0, &["witnesses gateway-1"]);
     // This gateway is silent for longer than the killed one, but has announced that.
     site.edit("gateway-3", |settings| settings.replace("[gateway]\n", "[gateway]\nrefresh_ms = 600000\n"));
     site.start(&["gateway-3"]);
@@ -59,15 +59,16 @@ fn a_missing_gateway_degrades_the_cluster_until_it_is_removed() {
         assert_eq!(status.lines().filter(|line| line.starts_with(name)).count(), 1, "{name}has one row: {status}");
     }
     site.kill(&["gateway-2"]);
-    let status = site.wait_for(&["status", "--gateway", &gateway(&site, 1)], 1, &["degraded", "silent for"]);
+    let status =
+        site.wait_for(&["status", "--details", "--gateway", &gateway(&site, 1)], 1, &["degraded", "silent for"]);
     assert!(status.lines().any(|line| line.starts_with("gateway-2 ") && line.contains("offline")), "{status}");
     site.operate(&["remove", "gateway-2"]).is(0, &["had no vote"]);
-    site.wait_for(STATUS, 0, &["Machines: any one of the 3 machines may fail"]);
+    site.wait_for(STATUS, 0, &["High availability: any one of the 3 machines may fail"]);
     site.operate(&["remove", "gateway-3"]).is(1, &["still runs"]);
 
     // The cluster expects a gateway that has voted even after the data nodes have forgotten its probes.
     site.kill(&["gateway-3", "gateway-1"]);
-    site.wait_for(STATUS, 1, &["witnesses -", "silent for"]);
+    site.wait_for(STATUS, 1, &["witnesses none", "silent for"]);
     site.kill(&["node-1", "node-2"]);
     site.start(&["node-1", "node-2"]);
     site.wait_for(STATUS, 1, &["gateway-1 ", "not heard"]);
@@ -81,7 +82,7 @@ fn status_does_not_show_a_removed_gateway_as_running() {
     site.start(&["node-1", "node-2", "gateway-1"]);
     site.wait_for(STATUS, 0, &["witnesses gateway-1"]);
     site.kill(&["gateway-1"]);
-    site.wait_for(STATUS, 1, &["witnesses -", "silent for"]);
+    site.wait_for(STATUS, 1, &["witnesses none", "silent for"]);
     site.operate(&["remove", "gateway-1", "--yes"]).is(0, &["removed for good"]);
     let status = site.wait_for(STATUS, 0, &["healthy"]);
     assert!(!status.lines().any(|line| line.starts_with("gateway-1 ")), "{status}");
@@ -101,7 +102,7 @@ fn the_errors_of_a_closed_cluster_with_its_own_authority_name_their_remedy() {
     status("other/authority/authority.pem").is(2, &["Set SSL_CERT_FILE", "With --config FILE"]);
     status("cluster/authority-for-clients.pem").is(2, &["LOCKSTEP_TOKEN", "lockstep token create"]);
     site.run(&["status", "--help"]).is(0, &["--config", "LOCKSTEP_TOKEN", "SSL_CERT_FILE"]);
-    site.wait_for(STATUS, 0, &[&format!("Machines: all voters run on {}", site.host(1))]);
+    site.wait_for(STATUS, 0, &["everything runs on one machine"]);
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! The export and the erasure of one person's data, and their entries in the audit trail.
+//! The export and the erasure of one person's data, and their entries in the audit log.
 
 use crate::support::accounts::{Person, closed, operate};
 use crate::support::files::{MARK_BYTES, Uploader, found, noise};

@@ -29,7 +29,7 @@ fn a_risk_ends_with_its_cause_or_is_accepted_and_changes_no_exit_code() {
     eventually("all risks", || {
         (ids(&cluster, token) == "one_admin own_disk untested_key no_mail no_ping").then_some(())
     });
-    operate(&cluster, "status --strict").is(0, &[": healthy\n", "Risk: The team has one admin", "own disk"]);
+    operate(&cluster, "status --strict").is(0, &["Lockstep is healthy.\n", "Risk: The team has one admin", "own disk"]);
 
     operate(&cluster, "user change bob --admin true").is(0, &[]);
     operate(&cluster, "verify --all --key-file key").is(0, &["was decrypted and read"]);

@@ -86,7 +86,7 @@ impl Gitea {
 
         // A merge gets 405 until Gitea has looked for conflicts.
         let reply = eventually(&path, || {
-            let reply = Client::new(self.address).patient_for(WIDE).send(&request).expect("an answer");
+            let reply = Client::new(self.address).with_timeout(WIDE).send(&request).expect("an answer");
             (reply.status != 405).then_some(reply)
         });
         assert!(reply.status < 300, "{path}: {}", reply.json);

@@ -95,7 +95,7 @@ impl Browser {
         let driver = driver.unwrap_or_else(|error| panic!("{command:?}: {error}: install the browser and its driver"));
         let profile = TempDir::with_prefix("lockstep-browser-").expect("a folder for the profile");
         let wanted = json!({ "capabilities": { "alwaysMatch": capabilities(profile.path()) } });
-        let client = Client::new(address).patient_for(gate::WIDE);
+        let client = Client::new(address).with_timeout(gate::WIDE);
         let mut browser = Self { client, session: String::new(), driver, _profile: profile };
         eventually("a ready driver", || {
             let ready = Client::new(address).get("/status").ok()?.json["value"]["ready"].as_bool();
@@ -254,7 +254,7 @@ impl Drop for Browser {
         // Chromium is a child of the driver, which ends it with the session.
         let path = format!("/session{}", self.session);
         let _ = Client::new(self.client.address())
-            .patient_for(Duration::from_secs(10))
+            .with_timeout(Duration::from_secs(10))
             .send(&Request::new("DELETE", &path));
         let _ = self.driver.kill();
         let _ = self.driver.wait();

@@ -117,7 +117,7 @@ impl Client {
     }
 
     /// Sets the timeout of the socket.
-    pub fn patient_for(mut self, timeout: Duration) -> Self {
+    pub fn with_timeout(mut self, timeout: Duration) -> Self {
         self.timeout = timeout;
         self
     }

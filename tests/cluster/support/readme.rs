@@ -39,7 +39,7 @@ pub fn follow(folder: &Path, offset: u16) {
 
     let _node = reader.start(fourth_node, "");
     eventually("the fourth node joins", || {
-        reader.run("lockstep status").text.contains("replicas 1, 2, 4").then_some(())
+        reader.run("lockstep status --details").text.contains("replicas 1, 2, 4").then_some(())
     });
 }
 

@@ -167,4 +167,4 @@ impl Drop for Site {
 }
 
 /// `lockstep status` over the peer ports.
-pub const STATUS: &[&str] = &["status", "--config", "cluster/node-1/lockstep.toml"];
+pub const STATUS: &[&str] = &["status", "--details", "--config", "cluster/node-1/lockstep.toml"];

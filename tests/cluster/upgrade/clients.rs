@@ -1,4 +1,4 @@
-//! Clients that use the API as `docs/build/api.md` tells them, and count every answer that is no success as a failure.
+//! Clients that use the API as `docs/integrate/api.md` tells them, and count every answer that is no success as a failure.
 //!
 //! Each posts a text, stars it through another gateway, and reads it back. A connection that ends is no failure if its gateway was replaced
 //! since the last answer: the client sends the same request, with the same key, to the next gateway.

@@ -3,12 +3,23 @@
 use super::{Gateway, lockstep, said};
 use serde_json::{Value, json};
 
+fn conversation(more: &Value) -> Value {
+    let mut conversation = json!({
+        "name": "GABCDEFGHIJKLMNOPQRST", "created_at": "2023-11-14T22:13:20.000001Z", "created_by": "ada", "private": true,
+        "direct": false, "archived": false, "members": [], "mentions": 0,
+    });
+    for (name, value) in more.as_object().expect("fields") {
+        conversation[name] = value.clone();
+    }
+    conversation
+}
+
 #[test]
 fn conversations_are_listed_with_what_people_call_them() {
     let list = json!({"user": "ada", "conversations": [
-        {"name": "general", "private": false, "title": null, "archived": false, "members": []},
-        {"name": "GABCDEFGHIJKLMNOPQRST", "private": true, "title": "Plans\u{1b}[2J", "archived": true, "members": []},
-        {"name": "DABCDEFGHIJKLMNOPQRST", "private": true, "title": null, "archived": false, "members": ["ada", "bob"]},
+        conversation(&json!({"name": "proj-x", "current_name": "general", "private": false})),
+        conversation(&json!({"title": "Plans\u{1b}[2J", "archived": true})),
+        conversation(&json!({"name": "DABCDEFGHIJKLMNOPQRST", "direct": true, "members": ["ada", "bob"]})),
     ]});
     let output = Gateway::answering(list).run(&["conversations"], "");
     let expected =
@@ -18,7 +29,7 @@ fn conversations_are_listed_with_what_people_call_them() {
 
 #[test]
 fn a_conversation_begins_with_its_members_and_prints_its_name() {
-    let gateway = Gateway::answering(json!({"channel": {"name": "GABCDEFGHIJKLMNOPQRST"}}));
+    let gateway = Gateway::answering(json!({"channel": conversation(&json!({}))}));
     for typed in
         [&["conversations", "--create", "Plans", "--with", "bob, eve"][..], &["conversations", "--with", "bob"]]
     {

@@ -57,7 +57,7 @@ fn timeout_also_ends_a_request_that_the_gateway_holds() {
     for command in [&["status"][..], &["why"], &["post", "general", "hi", "--key", "K"]] {
         let begun = Instant::now();
         let output = lockstep(command).args(["--patience", "1", "--gateway", &address]).output().expect("it ends");
-        assert!(begun.elapsed() < lockstep_client::connection::ANSWER_TIMEOUT, "{command:?} waited for the whole try");
+        assert!(begun.elapsed() < lockstep_client::RESPONSE_TIMEOUT, "{command:?} waited for the whole try");
         assert!(said(&output).contains("no answer in time"), "{}", said(&output));
         assert_eq!(said(&output).contains("--key K"), command[0] == "post", "only a write is in doubt");
     }

@@ -76,7 +76,10 @@ fn a_variable_that_names_no_file_is_an_error_of_the_command_line() {
 #[test]
 fn status_asks_a_named_gateway_in_spite_of_the_variable() {
     let folder = folder_with(&["variable.toml"]);
-    let gateway = Gateway::answering(json!({ "nodes": [{ "state": "primary" }] }));
+    let gateway = Gateway::answering(json!({
+        "nodes": [{ "address": "127.0.0.1:1", "state": "primary" }], "witnesses": [], "gateways": [], "missing_gateways": [],
+        "certificates": [], "tls_optional": [], "changes": [], "delays": [], "stalls": [], "backlogs": [], "problems": [],
+    }));
     let config = ("LOCKSTEP_CONFIG", "variable.toml");
     assert_eq!(run(&folder, &format!("status --gateway {}", gateway.url), &[config]), (Some(0), String::new()));
     assert_eq!(run(&folder, "status", &[config, ("LOCKSTEP_GATEWAY", &gateway.url)]), (Some(0), String::new()));

@@ -132,7 +132,7 @@ async fn follow_receipts(ways: &Ways<'_>, latest: &Latest) {
         let situation = latest.get();
         for device in &situation.pager.devices {
             for (alert, receipt) in &device.receipts {
-                if follow_receipt(ways, latest, (device, *alert), receipt).await {
+                if follow_receipt(ways, latest, device, *alert, receipt).await {
                     note(ways.lease.api, &situation.user, device.id, DeviceUpdate::ReceiptEnded(receipt.clone())).await;
                     latest.is_outdated.set(true);
                 }
@@ -142,12 +142,7 @@ async fn follow_receipts(ways: &Ways<'_>, latest: &Latest) {
 }
 
 /// Returns whether the receipt has ended.
-async fn follow_receipt(
-    ways: &Ways<'_>,
-    latest: &Latest,
-    (device, alert): (&RingDevice, AlertId),
-    receipt: &str,
-) -> bool {
+async fn follow_receipt(ways: &Ways<'_>, latest: &Latest, device: &RingDevice, alert: AlertId, receipt: &str) -> bool {
     let _permits = ways.permits(RingWay::Pushover, true).await;
     let situation = latest.get();
     let pushover = ways.pushover(&situation);

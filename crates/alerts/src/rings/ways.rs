@@ -119,7 +119,7 @@ impl<'a> Ways<'a> {
         match &device.address {
             DeviceAddress::WebPush(subscribed) => self.push(subscribed, delivery).await?,
             DeviceAddress::ForeignNtfy { url } => self.ntfy(&secret_text(url), delivery).await?,
-            DeviceAddress::Pushover { key } => return self.ring_pushover((device.id, key), delivery).await.map(Some),
+            DeviceAddress::Pushover { key } => return self.ring_pushover(device.id, key, delivery).await.map(Some),
             DeviceAddress::Ntfy { .. } => {}
         }
         Ok(None)
@@ -127,7 +127,8 @@ impl<'a> Ways<'a> {
 
     async fn ring_pushover(
         &self,
-        (device, key): (RingDeviceId, &Packed),
+        device: RingDeviceId,
+        key: &Packed,
         delivery: Delivery<'_>,
     ) -> Result<String, OutgoingError> {
         let Delivery { situation, ring, words, .. } = delivery;

@@ -21,37 +21,37 @@ use utoipa::ToSchema;
 const DAYS_AHEAD: u64 = 62;
 const STRIP_DAYS: i64 = 14;
 
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = OnCallTeam)]
 pub struct OnCallTeamJson {
     /// The key of its group. It never changes.
-    team: String,
-    handle: String,
+    pub team: String,
+    pub handle: String,
     /// The group's title, or else its handle.
-    title: String,
-    channel: String,
+    pub title: String,
+    pub channel: String,
     /// Whether the caller is a member or an admin.
-    may_edit: bool,
+    pub may_edit: bool,
     /// The people whom a step for everybody rings.
-    members: Vec<String>,
-    rotation: RotationJson,
+    pub members: Vec<String>,
+    pub rotation: RotationJson,
     /// A later one wins over an earlier one.
-    overrides: Vec<OverrideJson>,
-    policy: PolicyJson,
+    pub overrides: Vec<OverrideJson>,
+    pub policy: PolicyJson,
     /// The seconds after which an acknowledged alert rings again. Without it, only news ends an acknowledgement.
     #[serde(skip_serializing_if = "Option::is_none")]
-    acknowledged_s: Option<u32>,
+    pub acknowledged_s: Option<u32>,
     /// The person who is on call now.
     #[serde(skip_serializing_if = "Option::is_none")]
-    on_call: Option<String>,
+    pub on_call: Option<String>,
     /// From 7 days ago to 62 days ahead, without holes. Past shifts follow from today's rotation.
-    shifts: Vec<ShiftJson>,
+    pub shifts: Vec<ShiftJson>,
     /// The 15 bounds of 14 days, each at the time of the handover. The second day is the present one.
-    days: Vec<Instant>,
+    pub days: Vec<Instant>,
     /// The shifts of the next 14 days that have no person, or an unreachable one.
-    gaps: Vec<ShiftJson>,
+    pub gaps: Vec<ShiftJson>,
     /// The people who have no working device, or no access to the channel.
-    unreachable: Vec<String>,
+    pub unreachable: Vec<String>,
 }
 
 impl OnCallTeamJson {
@@ -80,19 +80,19 @@ impl OnCallTeamJson {
     }
 }
 
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Shift)]
-struct ShiftJson {
-    from: Instant,
-    until: Instant,
+pub struct ShiftJson {
+    pub from: Instant,
+    pub until: Instant,
     /// Left out if nobody is on call.
     #[serde(skip_serializing_if = "Option::is_none")]
-    user: Option<String>,
+    pub user: Option<String>,
     #[serde(rename = "override", skip_serializing_if = "Option::is_none")]
-    by_override: Option<OverrideJson>,
+    pub by_override: Option<OverrideJson>,
     /// For an override: the person whom the rotation names at the start of this shift.
     #[serde(skip_serializing_if = "Option::is_none")]
-    instead_of: Option<String>,
+    pub instead_of: Option<String>,
 }
 
 impl From<&Shift> for ShiftJson {

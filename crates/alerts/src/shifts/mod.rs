@@ -1,10 +1,13 @@
 //! The shifts of an on-call team, and its gaps. The store knows no time zones, so gateways work both out.
+//!
+//! When an account leaves a rotation, apply moves the rotation's start, so that the running shift stays with its
+//! holder. West of UTC-10, this can fail in the last two hours of a shift.
 
 mod json;
 mod readiness;
 mod schedule;
 
-pub use json::{OnCallTeamJson, OverrideJson, PolicyJson, RotationJson};
+pub use json::{OnCallTeamJson, OverrideJson, PolicyJson, RotationJson, ShiftJson};
 pub use readiness::{gaps, is_silent, unreachable};
 pub use schedule::{Shift, default_rotation, duty, next_person, shift_at, shifts, shifts_around};
 

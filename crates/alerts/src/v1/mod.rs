@@ -4,6 +4,9 @@ mod alerts;
 pub(crate) mod on_call;
 pub(crate) mod rings;
 
+pub use alerts::{AlertExport, AlertListJson, AnsweredAlerts, OpenAlertsJson};
+pub use on_call::OnCallJson;
+
 use lockstep_gateway::endpoint::Route;
 
 pub(crate) fn routes() -> Vec<Route> {

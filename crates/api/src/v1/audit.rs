@@ -1,4 +1,4 @@
-//! Lists the audit trail.
+//! Lists the audit log.
 
 use actix_web::http::Method;
 use jiff::tz::TimeZone;
@@ -22,39 +22,39 @@ const READS_MAX: usize = 20;
 
 #[derive(Serialize, ToSchema)]
 #[schema(as = AuditEntry)]
-struct EntryJson<'a> {
-    number: u64,
-    at: Instant,
+pub struct EntryJson<'a> {
+    pub number: u64,
+    pub at: Instant,
     /// `operator` for commands and gateways.
-    by: &'a str,
+    pub by: &'a str,
     /// Such as `user_added`.
-    r#type: &'a str,
+    pub r#type: &'a str,
     /// The user or the group that the entry is about.
-    user: Option<&'a str>,
+    pub user: Option<&'a str>,
     #[serde(flatten)]
-    details: DetailsJson<'a>,
+    pub details: DetailsJson<'a>,
 }
 
 /// The fields that only some types of entries have.
 #[derive(Default, Serialize, ToSchema)]
 #[schema(as = AuditDetails)]
-struct DetailsJson<'a> {
+pub struct DetailsJson<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
-    token: Option<Id>,
+    pub token: Option<Id>,
     /// The name of a new token, of a changed setting, of a source of alerts, or of a removed process.
     #[serde(skip_serializing_if = "Option::is_none")]
-    name: Option<&'a str>,
+    pub name: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    channel: Option<&'a str>,
+    pub channel: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    message: Option<Id>,
+    pub message: Option<Id>,
     /// The client's IP address.
     #[serde(skip_serializing_if = "Option::is_none")]
-    address: Option<&'a str>,
+    pub address: Option<&'a str>,
     /// Null means for ever.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<u64>)]
-    retention_days: Option<Option<u64>>,
+    pub retention_days: Option<Option<u64>>,
 }
 
 impl<'a> From<&'a AuditEntry> for EntryJson<'a> {
@@ -126,10 +126,10 @@ impl<'a> From<&'a AccountChange> for DetailsJson<'a> {
 
 #[derive(Serialize, ToSchema)]
 pub struct AuditList<'a> {
-    entries: Vec<EntryJson<'a>>,
+    pub entries: Vec<EntryJson<'a>>,
     /// The `cursor` of the next page, if there is one.
-    next: Option<u64>,
-    has_more: bool,
+    pub next: Option<u64>,
+    pub has_more: bool,
 }
 
 impl<'a> From<&'a Matches> for AuditList<'a> {
@@ -177,7 +177,7 @@ impl Value for Moment {
 }
 
 parameters! {
-    /// Lists the audit trail, the newest entry first.
+    /// Lists the audit log, the newest entry first.
     pub(super) struct ListAudit {
         /// The most entries on the page.
         limit: Limit,

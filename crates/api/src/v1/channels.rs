@@ -15,9 +15,10 @@ use lockstep_parse::names;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-#[derive(Serialize, ToSchema)]
-pub(super) struct OneChannel<'a> {
-    channel: ChannelJson<'a>,
+#[derive(Serialize, Deserialize, ToSchema)]
+pub struct OneChannel<'a> {
+    #[serde(borrow)]
+    pub channel: ChannelJson<'a>,
 }
 
 parameters! {
@@ -96,12 +97,13 @@ parameters! {
     }
 }
 
-#[derive(Serialize, ToSchema)]
-pub(super) struct ChannelList<'a> {
-    channels: Vec<ChannelJson<'a>>,
+#[derive(Serialize, Deserialize, ToSchema)]
+pub struct ChannelList<'a> {
+    #[serde(borrow)]
+    pub channels: Vec<ChannelJson<'a>>,
     /// The `cursor` of the next page, if there is one.
-    next: Option<String>,
-    has_more: bool,
+    pub next: Option<String>,
+    pub has_more: bool,
 }
 
 impl Endpoint for ListChannels {
@@ -167,9 +169,9 @@ impl JsonBody for ChannelPatch {
     const EXAMPLE: &str = r#"{"topic": "releases"}"#;
 }
 
-#[derive(Serialize, ToSchema)]
-pub(super) struct ChangedChannel<'a> {
-    pub(super) channel: &'a str,
+#[derive(Serialize, Deserialize, ToSchema)]
+pub struct ChangedChannel<'a> {
+    pub channel: &'a str,
 }
 
 impl Endpoint for Change {

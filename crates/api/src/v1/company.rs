@@ -22,25 +22,25 @@ parameters! {
 
 #[derive(Serialize, ToSchema)]
 #[schema(as = DirectorySource)]
-struct SourceJson {
+pub struct SourceJson {
     /// `scim`, `ldap` or `sso`.
-    source: &'static str,
+    pub source: &'static str,
     /// The host of the LDAP server.
-    host: Option<String>,
+    pub host: Option<String>,
     /// The active people whom it manages. The provider of single sign-on manages only groups.
-    people: usize,
-    groups: usize,
+    pub people: usize,
+    pub groups: usize,
     /// When it last brought a change.
-    changed_at: Option<Instant>,
+    pub changed_at: Option<Instant>,
     /// Why the last sync has failed or stopped.
-    problem: Option<String>,
+    pub problem: Option<String>,
 }
 
 #[derive(Serialize, ToSchema)]
 #[schema(as = Directory)]
 pub struct DirectoryJson {
     /// Those that are turned on.
-    sources: Vec<SourceJson>,
+    pub sources: Vec<SourceJson>,
 }
 
 impl DirectoryJson {

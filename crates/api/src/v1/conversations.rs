@@ -17,15 +17,15 @@ use serde::{Deserialize, Serialize};
 use std::ops::Not;
 use utoipa::ToSchema;
 
-#[derive(Serialize, ToSchema)]
+#[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = ConversationHead)]
-struct HeadJson<'a> {
-    name: &'a str,
-    created_at: Instant,
-    created_by: &'a str,
-    private: bool,
-    direct: bool,
-    title: Option<&'a str>,
+pub struct HeadJson<'a> {
+    pub name: &'a str,
+    pub created_at: Instant,
+    pub created_by: &'a str,
+    pub private: bool,
+    pub direct: bool,
+    pub title: Option<&'a str>,
 }
 
 impl<'a> HeadJson<'a> {
@@ -42,36 +42,36 @@ impl<'a> HeadJson<'a> {
     }
 }
 
-#[derive(Serialize, ToSchema)]
+#[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = Conversation)]
-pub(super) struct ConversationJson<'a> {
+pub struct ConversationJson<'a> {
     #[serde(flatten)]
-    head: HeadJson<'a>,
+    pub head: HeadJson<'a>,
     /// The name to show, after a rename.
     #[serde(skip_serializing_if = "Option::is_none")]
-    current_name: Option<&'a str>,
-    topic: Option<&'a str>,
+    pub current_name: Option<&'a str>,
+    pub topic: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    purpose: Option<&'a str>,
-    archived: bool,
+    pub purpose: Option<&'a str>,
+    pub archived: bool,
     /// Only admins and apps post.
-    #[serde(skip_serializing_if = "Not::not")]
-    read_only: bool,
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub read_only: bool,
     /// Present while the conversation has bookmarks. It changes with them.
     #[serde(skip_serializing_if = "Option::is_none")]
-    bookmarked_at: Option<Instant>,
-    retention_days: Option<u64>,
+    pub bookmarked_at: Option<Instant>,
+    pub retention_days: Option<u64>,
     /// The members of a direct conversation.
-    members: Vec<&'a str>,
+    pub members: Vec<&'a str>,
     /// The newest message.
-    newest: Option<Id>,
+    pub newest: Option<Id>,
     /// The last message that the caller has read.
-    read: Option<Id>,
+    pub read: Option<Id>,
     /// The number of later messages that mention the caller, up to 100.
-    mentions: u32,
+    pub mentions: u32,
     /// The caller has closed this direct conversation, and it has no newer message.
-    #[serde(skip_serializing_if = "Not::not")]
-    closed: bool,
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub closed: bool,
 }
 
 impl<'a> ConversationJson<'a> {
@@ -131,16 +131,16 @@ impl ListOwn {
     }
 }
 
-#[derive(Serialize, ToSchema)]
-pub(super) struct OwnConversations<'a> {
-    user: &'a str,
-    conversations: Vec<ConversationJson<'a>>,
+#[derive(Serialize, Deserialize, ToSchema)]
+pub struct OwnConversations<'a> {
+    pub user: &'a str,
+    pub conversations: Vec<ConversationJson<'a>>,
     /// The `cursor` of the next page, if there is one.
     #[serde(skip_serializing_if = "Option::is_none")]
-    next: Option<String>,
+    pub next: Option<String>,
     /// Only with `limit` or `cursor`.
     #[serde(skip_serializing_if = "Option::is_none")]
-    has_more: Option<bool>,
+    pub has_more: Option<bool>,
 }
 
 impl Endpoint for ListOwn {
@@ -182,9 +182,10 @@ impl JsonBody for NewConversation {
     const EXAMPLE: &str = r#"{"members": ["grace"]}"#;
 }
 
-#[derive(Serialize, ToSchema)]
-pub(super) struct OpenedConversation<'a> {
-    channel: HeadJson<'a>,
+#[derive(Serialize, Deserialize, ToSchema)]
+pub struct OpenedConversation<'a> {
+    #[serde(borrow)]
+    pub channel: HeadJson<'a>,
 }
 
 impl Endpoint for Open {

@@ -7,7 +7,7 @@ use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Spe
 use lockstep_gateway::error::Code;
 use lockstep_gateway::json::Instant;
 use lockstep_gateway::json::channels::ChannelJson;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 parameters! {
@@ -54,14 +54,14 @@ impl Endpoint for Restore {
     }
 }
 
-#[derive(Serialize, ToSchema)]
+#[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = DeletedChannel)]
-struct DeletedJson<'a> {
-    channel: ChannelJson<'a>,
-    deleted_at: Instant,
-    deleted_by: &'a str,
+pub struct DeletedJson<'a> {
+    pub channel: ChannelJson<'a>,
+    pub deleted_at: Instant,
+    pub deleted_by: &'a str,
     /// Null once the erasure has begun.
-    restorable_until: Option<Instant>,
+    pub restorable_until: Option<Instant>,
 }
 
 impl<'a> From<&'a DeletedChannel> for DeletedJson<'a> {
@@ -76,9 +76,10 @@ impl<'a> From<&'a DeletedChannel> for DeletedJson<'a> {
     }
 }
 
-#[derive(Serialize, ToSchema)]
-pub(super) struct DeletedChannelList<'a> {
-    channels: Vec<DeletedJson<'a>>,
+#[derive(Serialize, Deserialize, ToSchema)]
+pub struct DeletedChannelList<'a> {
+    #[serde(borrow)]
+    pub channels: Vec<DeletedJson<'a>>,
 }
 
 impl Endpoint for List {

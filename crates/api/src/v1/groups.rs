@@ -60,7 +60,7 @@ parameters! {
 #[derive(Clone, Copy, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 #[schema(as = GroupRole)]
-enum RoleJson {
+pub enum RoleJson {
     Admin,
     Guest,
 }
@@ -69,18 +69,18 @@ enum RoleJson {
 #[schema(as = Group)]
 pub struct GroupJson {
     /// The first handle. It never changes, and all former handles go on working.
-    key: String,
-    handle: String,
-    title: Option<String>,
-    slack_id: String,
+    pub key: String,
+    pub handle: String,
+    pub title: Option<String>,
+    pub slack_id: String,
     /// `admin`, `sso`, `scim` or `ldap`. Only that source changes the title and the members.
-    source: &'static str,
+    pub source: &'static str,
     /// The public channels that a new member joins.
-    channels: Vec<String>,
-    role: Option<RoleJson>,
-    member_count: u32,
+    pub channels: Vec<String>,
+    pub role: Option<RoleJson>,
+    pub member_count: u32,
     /// Whether the caller is a member.
-    joined: bool,
+    pub joined: bool,
 }
 
 impl From<FoundGroup> for GroupJson {

@@ -10,7 +10,8 @@ use lockstep_gateway::json::Instant;
 use lockstep_gateway::maintenance::Stored;
 use lockstep_gateway::maintenance::machines::live_processes;
 use lockstep_gateway::service::ClientService;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
 use utoipa::ToSchema;
 
 parameters! {
@@ -18,69 +19,89 @@ parameters! {
     pub(super) struct ListJobs {}
 }
 
-#[derive(Serialize, ToSchema)]
+#[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = Trouble)]
-struct TroubleJson<'a> {
-    at: Instant,
-    host: &'a str,
-    cause: &'a str,
+pub struct TroubleJson<'a> {
+    pub at: Instant,
+    pub host: &'a str,
+    pub cause: &'a str,
 }
 
-#[derive(Serialize, ToSchema)]
+#[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = Job)]
-struct JobJson<'a> {
+pub struct JobJson<'a> {
     /// `push`, `mail`, `apps`, `certificate` or `backup`. The last two are listed for each process at which they fail.
     /// The `host` in a trouble of `apps` is the app's name.
-    name: &'a str,
+    pub name: &'a str,
     /// The gateway that took the job's lease last, or the process that does the work.
-    gateway: Option<&'a str>,
+    pub gateway: Option<&'a str>,
     /// Whether that process runs. If not, nobody does the work at the moment.
-    runs: bool,
+    pub runs: bool,
     /// The receivers whose delivery has failed, and will be tried again.
-    retrying: u32,
+    pub retrying: u32,
     /// The last failure, while receivers wait for a retry or its server has taken no delivery since.
-    trouble: Option<TroubleJson<'a>>,
+    pub trouble: Option<TroubleJson<'a>>,
 }
 
-#[derive(Serialize, ToSchema)]
-struct JobState {
-    name: &'static str,
+#[derive(Serialize, Deserialize, ToSchema)]
+pub struct JobState {
+    pub name: Cow<'static, str>,
     /// `every_gateway`, `lease`, `first_gateway` or `claim`. With the last three, one gateway at a time does the work.
-    runner: &'static str,
+    #[schema(value_type = String)]
+    pub runner: RunnerJson,
     /// `on`, `off` or `fails`.
-    state: &'static str,
+    #[schema(value_type = String)]
+    pub state: StatusJson,
     /// The live gateways that run the job, or that try to claim it.
-    gateways: Vec<String>,
+    pub gateways: Vec<String>,
     /// Why the job fails.
-    cause: Option<String>,
+    pub cause: Option<String>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum RunnerJson {
+    EveryGateway,
+    Lease,
+    FirstGateway,
+    Claim,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum StatusJson {
+    On,
+    Off,
+    Fails,
 }
 
 impl JobState {
     fn of(job: &JobSpec, stored: &Stored, report: &ClusterReport) -> Self {
         let runner = match job.runner {
-            Runner::EveryGateway => "every_gateway",
-            Runner::Lease(_) => "lease",
-            Runner::FirstGateway => "first_gateway",
-            Runner::Claim => "claim",
+            Runner::EveryGateway => RunnerJson::EveryGateway,
+            Runner::Lease(_) => RunnerJson::Lease,
+            Runner::FirstGateway => RunnerJson::FirstGateway,
+            Runner::Claim => RunnerJson::Claim,
         };
         let (state, gateways, cause) = match job.state(stored, report) {
-            Status::Off => ("off", Vec::new(), None),
-            Status::On => ("on", job.gateways(stored, report), None),
-            Status::Fails(cause) => ("fails", job.gateways(stored, report), Some(cause)),
+            Status::Off => (StatusJson::Off, Vec::new(), None),
+            Status::On => (StatusJson::On, job.gateways(stored, report), None),
+            Status::Fails(cause) => (StatusJson::Fails, job.gateways(stored, report), Some(cause)),
         };
 
-        Self { name: job.name, runner, state, gateways, cause }
+        Self { name: job.name.into(), runner, state, gateways, cause }
     }
 }
 
-#[derive(Serialize, ToSchema)]
+#[derive(Serialize, Deserialize, ToSchema)]
 pub struct JobList<'a> {
     /// Push is listed from the first device on, and mail from the first gateway with a mail server.
-    jobs: Vec<JobJson<'a>>,
+    #[serde(borrow)]
+    pub jobs: Vec<JobJson<'a>>,
     /// Every job of the gateways, in one form.
-    all_jobs: Vec<JobState>,
+    pub all_jobs: Vec<JobState>,
     /// Problems that an admin must mend, each with its remedy.
-    warnings: Vec<&'a str>,
+    pub warnings: Vec<&'a str>,
 }
 
 impl<'a> JobList<'a> {

@@ -224,7 +224,7 @@ impl Endpoint for Join {
             link_of(context, &body.code).await?; // A write that loses the race for the last use is only aborted.
             return Err(error);
         }
-        begin(context, &request, user, (Some(password), pass)).await
+        begin(context, &request, user, Some(password), pass).await
     }
 }
 

@@ -50,27 +50,38 @@ parameters! {
 /// A secret that outlasts the removal. Replace it, or revoke it.
 #[derive(Serialize, ToSchema)]
 #[schema(as = KnownSecret)]
-struct SecretJson<'a> {
+pub struct SecretJson<'a> {
     /// `webhook`, `app` or `token`.
-    kind: &'static str,
+    #[schema(value_type = String)]
+    pub kind: SecretKind,
     /// The account under which it acts. For an app, also its name.
-    user: &'a str,
-    id: Id,
+    pub user: &'a str,
+    pub id: Id,
     /// The name of an app or a token.
-    name: Option<&'a str>,
+    pub name: Option<&'a str>,
     /// The channel of a webhook.
-    channel: Option<&'a str>,
-    used_at: Option<Instant>,
+    pub channel: Option<&'a str>,
+    pub used_at: Option<Instant>,
     /// False for a secret from before release 0.4.0, which any admin may have made.
-    certain: bool,
+    pub certain: bool,
+}
+
+#[derive(Clone, Copy, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum SecretKind {
+    Webhook,
+    App,
+    Token,
 }
 
 impl<'a> From<&'a KnownSecret> for SecretJson<'a> {
     fn from(KnownSecret { token, is_of_app, is_certain }: &'a KnownSecret) -> Self {
         let (kind, name, channel) = match &token.kind {
-            TokenKind::Webhook { channel } => ("webhook", None, Some(channel.as_str())),
-            TokenKind::Program { name, .. } => (if *is_of_app { "app" } else { "token" }, Some(name.as_str()), None),
-            TokenKind::Link | TokenKind::Browser | TokenKind::Assistant(_) => ("token", None, None),
+            TokenKind::Webhook { channel } => (SecretKind::Webhook, None, Some(channel.as_str())),
+            TokenKind::Program { name, .. } => {
+                (if *is_of_app { SecretKind::App } else { SecretKind::Token }, Some(name.as_str()), None)
+            }
+            TokenKind::Link | TokenKind::Browser | TokenKind::Assistant(_) => (SecretKind::Token, None, None),
         };
         let used_at = token.used_at.map(Instant);
         Self { kind, user: token.user.as_str(), id: Id(token.id.0), name, channel, used_at, certain: *is_certain }
@@ -80,24 +91,24 @@ impl<'a> From<&'a KnownSecret> for SecretJson<'a> {
 #[derive(Serialize, ToSchema)]
 pub struct Removal<'a> {
     /// The role ends.
-    admin: bool,
+    pub admin: bool,
     /// The number of browsers that are signed in.
-    sessions: usize,
+    pub sessions: usize,
     /// The names of the user's own tokens.
-    tokens: Vec<&'a str>,
+    pub tokens: Vec<&'a str>,
     /// The number of the user's own webhooks.
-    webhooks: usize,
+    pub webhooks: usize,
     /// The names of the devices that get pushes.
-    devices: Vec<&'a str>,
+    pub devices: Vec<&'a str>,
     /// Whether the user has an address for mails.
-    mail: bool,
+    pub mail: bool,
     /// The users whose open invitations this user has made. These links end.
-    invitations: Vec<&'a str>,
+    pub invitations: Vec<&'a str>,
     /// Whether the team's join link ends.
-    join_link: bool,
+    pub join_link: bool,
     /// The number of the user's scheduled messages and reminders with a text. They are deleted.
-    scheduled: u32,
-    secrets: Vec<SecretJson<'a>>,
+    pub scheduled: u32,
+    pub secrets: Vec<SecretJson<'a>>,
 }
 
 impl<'a> From<&'a Leaving> for Removal<'a> {

@@ -3,7 +3,7 @@
 use actix_web::http::Method;
 use lockstep_chat::FILES_MAX;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Spec, parameters};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 parameters! {
@@ -11,12 +11,12 @@ parameters! {
     pub(super) struct GetLimits {}
 }
 
-#[derive(Serialize, ToSchema)]
-pub(super) struct Limits {
+#[derive(Serialize, Deserialize, ToSchema)]
+pub struct Limits {
     /// The size of the largest file: the setting `files.max_file_bytes`.
-    file_bytes_max: u32,
+    pub file_bytes_max: u32,
     /// The most files of one message.
-    files_max: usize,
+    pub files_max: usize,
 }
 
 impl Endpoint for GetLimits {

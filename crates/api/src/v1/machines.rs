@@ -9,48 +9,55 @@ use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::Instant;
 use lockstep_gateway::maintenance::backups::Backups;
 use lockstep_gateway::maintenance::file_limits::FileLimits;
-use lockstep_gateway::maintenance::machines::{self, Machine};
+use lockstep_gateway::maintenance::machines::{self, Machine, State};
 use lockstep_gateway::maintenance::problems::{self, Problem};
 use lockstep_gateway::maintenance::settings::{BackupPlan, TeamSettings};
 use lockstep_gateway::maintenance::{Findings, Stored};
 use lockstep_gateway::service::files::bucket::Phase;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_repository::Made;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
 /// A value is null if it was not measured, for example because the machine does not answer.
-#[derive(Serialize, ToSchema)]
+#[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = Machine)]
-struct MachineJson {
+pub struct MachineJson {
     /// The host in the addresses of its processes. `lockstep remove --machine` takes it.
-    host: String,
-    name: String,
+    pub host: String,
+    pub name: String,
     /// `healthy`, `slow`, `set_aside`, `joining`, `drained` or `down`.
-    state: &'static str,
-    nodes: Vec<u32>,
-    gateways: Vec<String>,
+    #[schema(value_type = String)]
+    pub state: State,
+    pub nodes: Vec<u32>,
+    pub gateways: Vec<String>,
     /// Whether it has the primary.
-    leads: bool,
+    pub leads: bool,
     /// Whether it has answered this request.
-    is_here: bool,
+    pub is_here: bool,
     /// The people whose page is connected to it.
-    people: Option<u32>,
+    pub people: Option<u32>,
     /// The entries of the log that it has yet to apply.
-    lag: Option<u64>,
-    lacking_files: Option<u64>,
+    pub lag: Option<u64>,
+    pub lacking_files: Option<u64>,
     /// The time that its last flushes took.
-    flush_us: Option<u64>,
+    pub flush_us: Option<u64>,
     /// The highest `flush_us` in each of the last 24 periods of 2 minutes, the oldest first. 0 if it was not measured.
-    flush_history_us: Vec<u64>,
-    running_s: Option<u64>,
-    free_bytes: Option<u64>,
-    disk_bytes: Option<u64>,
-    files_bytes: Option<u64>,
-    messages_bytes: Option<u64>,
+    pub flush_history_us: Vec<u64>,
+    pub running_s: Option<u64>,
+    pub free_bytes: Option<u64>,
+    pub disk_bytes: Option<u64>,
+    pub files_bytes: Option<u64>,
+    pub messages_bytes: Option<u64>,
 }
 
 impl MachineJson {
+    /// `known_names` has the names by host, for the machines that do not respond.
+    pub fn all(report: &ClusterReport, known_names: &BTreeMap<String, String>, findings: &Findings) -> Vec<Self> {
+        machines::all(report, known_names).into_iter().map(|machine| Self::new(machine, report, findings)).collect()
+    }
+
     fn new(machine: Machine<'_>, report: &ClusterReport, findings: &Findings) -> Self {
         let worst =
             |value: &dyn Fn(&NodeReport) -> Option<u64>| machine.reports.iter().filter_map(|own| value(own)).max();
@@ -61,7 +68,7 @@ impl MachineJson {
             contacts.min_by_key(|contact| contact.silent_ms)?.people
         };
         Self {
-            state: machine.state().name(),
+            state: machine.state(),
             leads: report.primary().is_some_and(|primary| machine.reports.iter().any(|own| own.me == primary.me)),
             is_here: machine.gateways.contains(&findings.gateway),
             people: machine.gateways.iter().filter_map(people).reduce(u32::saturating_add),
@@ -84,14 +91,14 @@ impl MachineJson {
     }
 }
 
-#[derive(Serialize, ToSchema)]
+#[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = Backup)]
-struct MadeJson {
-    at: Instant,
+pub struct MadeJson {
+    pub at: Instant,
     /// With the files that it shares with other backups.
-    bytes: u64,
-    sent_bytes: u64,
-    is_damaged: bool,
+    pub bytes: u64,
+    pub sent_bytes: u64,
+    pub is_damaged: bool,
 }
 
 impl From<&Made> for MadeJson {
@@ -101,19 +108,19 @@ impl From<&Made> for MadeJson {
     }
 }
 
-#[derive(Serialize, ToSchema)]
+#[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = BackupSetting)]
-struct BackupsJson {
+pub struct BackupsJson {
     /// A folder or a bucket.
-    place: String,
+    pub place: String,
     /// In UTC.
-    hour: u8,
+    pub hour: u8,
     /// How many months keep a backup.
-    months: u16,
+    pub months: u16,
     /// Whether a backup is being made, or was asked for.
-    is_running: bool,
+    pub is_running: bool,
     /// The newest first.
-    made: Vec<MadeJson>,
+    pub made: Vec<MadeJson>,
 }
 
 impl BackupsJson {
@@ -129,20 +136,20 @@ impl BackupsJson {
 }
 
 /// The values of `lockstep set`, without their secrets.
-#[derive(Serialize, ToSchema)]
+#[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = TeamSettings)]
 pub struct SettingsJson {
-    mail_host: Option<String>,
-    mail_from: Option<String>,
-    backups: Option<BackupsJson>,
+    pub mail_host: Option<String>,
+    pub mail_from: Option<String>,
+    pub backups: Option<BackupsJson>,
     /// The address of the bucket for files.
-    bucket: Option<String>,
+    pub bucket: Option<String>,
     /// Whether the files are on their way back from there.
-    is_leaving_bucket: bool,
-    ping_host: Option<String>,
-    allowed_hosts: Vec<String>,
+    pub is_leaving_bucket: bool,
+    pub ping_host: Option<String>,
+    pub allowed_hosts: Vec<String>,
     /// A value in a machine's own file wins there.
-    files: FileLimits,
+    pub files: FileLimits,
 }
 
 impl SettingsJson {
@@ -163,21 +170,20 @@ impl SettingsJson {
     }
 }
 
-#[derive(Serialize, ToSchema)]
+#[derive(Serialize, Deserialize, ToSchema)]
 pub struct MachineList {
-    machines: Vec<MachineJson>,
+    pub machines: Vec<MachineJson>,
     /// The gravest first.
-    problems: Vec<Problem>,
-    settings: SettingsJson,
+    pub problems: Vec<Problem>,
+    pub settings: SettingsJson,
     /// Of any kind, also into a single file.
-    last_backup_at: Option<Instant>,
+    pub last_backup_at: Option<Instant>,
 }
 
 impl MachineList {
     pub fn new(report: &ClusterReport, stored: &Stored, findings: &Findings) -> Self {
-        let machines = machines::all(report, &stored.findings.names).into_iter();
         Self {
-            machines: machines.map(|machine| MachineJson::new(machine, report, findings)).collect(),
+            machines: MachineJson::all(report, &stored.findings.names, findings),
             problems: problems::all(report, Some(stored), findings.dns.clone(), now(), lockstep_alerts::problems::all),
             settings: SettingsJson::new(stored),
             last_backup_at: stored.last_backup_at(report).map(Instant),

@@ -22,12 +22,12 @@ parameters! {
     }
 }
 
-#[derive(Serialize, ToSchema)]
-pub(super) struct MemberList<'a> {
-    members: Vec<&'a str>,
+#[derive(Serialize, Deserialize, ToSchema)]
+pub struct MemberList<'a> {
+    pub members: Vec<&'a str>,
     /// The `cursor` of the next page, if there is one.
-    next: Option<&'a str>,
-    has_more: bool,
+    pub next: Option<&'a str>,
+    pub has_more: bool,
 }
 
 impl<'a> From<&'a MemberPage> for MemberList<'a> {
@@ -51,10 +51,10 @@ impl Endpoint for ListMembers {
     }
 }
 
-#[derive(Serialize, ToSchema)]
-pub(super) struct Membership<'a> {
-    channel: &'a str,
-    member: &'a str,
+#[derive(Serialize, Deserialize, ToSchema)]
+pub struct Membership<'a> {
+    pub channel: &'a str,
+    pub member: &'a str,
 }
 
 parameters! {

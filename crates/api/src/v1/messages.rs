@@ -17,7 +17,7 @@ use lockstep_gateway::json::messages::MessageJson;
 use lockstep_gateway::json::{Id, plain_json};
 use lockstep_gateway::service::namesakes::TypedChannel;
 use lockstep_protocol::ids::Timestamp;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::ops::Not;
 use utoipa::ToSchema;
 
@@ -80,17 +80,18 @@ impl Endpoint for GetMessage {
 }
 
 /// A message after a write.
-#[derive(Serialize, ToSchema)]
+#[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = WrittenMessage)]
-pub(super) struct WrittenJson<'a> {
+pub struct WrittenJson<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
-    message: Option<MessageJson<'a>>,
+    #[serde(borrow)]
+    pub message: Option<MessageJson<'a>>,
     /// True if a post created the channel.
-    #[serde(skip_serializing_if = "Not::not")]
-    channel_created: bool,
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub channel_created: bool,
     /// Replaces `message` if a repeated request finds the message expired, or no longer visible.
     #[serde(skip_serializing_if = "Option::is_none")]
-    id: Option<Id>,
+    pub id: Option<Id>,
 }
 
 impl<'a> From<&'a WrittenMessage> for WrittenJson<'a> {

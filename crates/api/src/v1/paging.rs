@@ -18,7 +18,7 @@ use lockstep_gateway::error::ApiError;
 use lockstep_gateway::json::messages::{self, MessageJson};
 use lockstep_parse::instants;
 use lockstep_protocol::ids::Timestamp;
-use serde::{Deserialize, Serialize, Serializer};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use utoipa::ToSchema;
 use utoipa::openapi::schema::{ObjectBuilder, Type};
 
@@ -149,25 +149,26 @@ impl CursorState {
     }
 }
 
-#[derive(Serialize, ToSchema)]
+#[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = MessagePage)]
 pub struct PageJson<'a> {
     /// In the requested order.
     #[schema(value_type = Vec<MessageJson>)]
-    messages: Listed<'a>,
+    #[serde(borrow)]
+    pub messages: Listed<'a>,
     /// The `cursor` of the next page, if there is one.
-    next: Option<String>,
+    pub next: Option<String>,
     /// It can be true although the page is short or empty.
-    has_more: bool,
+    pub has_more: bool,
     /// Only in a search with `words=loose`: the grammatical forms of its words that these messages have, in lower case and
     /// without accents.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    forms: Vec<String>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub forms: Vec<String>,
 }
 
 impl<'a> PageJson<'a> {
     pub fn of(found: &'a MessagePage, next: Option<String>) -> Self {
-        Self { messages: Listed(found), next, has_more: found.has_more, forms: Vec::new() }
+        Self { messages: Listed::Stored(found), next, has_more: found.has_more, forms: Vec::new() }
     }
 
     pub fn with_forms(self, forms: Vec<String>) -> Self {
@@ -175,12 +176,37 @@ impl<'a> PageJson<'a> {
     }
 }
 
-struct Listed<'a>(&'a MessagePage);
+/// The messages of a page. A gateway encodes them straight from the store's page, without a list in between.
+pub enum Listed<'a> {
+    Stored(&'a MessagePage),
+    Decoded(Vec<MessageJson<'a>>),
+}
+
+fn encoded(page: &MessagePage) -> impl Iterator<Item = MessageJson<'_>> {
+    page.messages.iter().map(|message| MessageJson::new(message, page.notes_of(message.id)))
+}
+
+impl<'a> Listed<'a> {
+    pub fn into_vec(self) -> Vec<MessageJson<'a>> {
+        match self {
+            Self::Stored(page) => encoded(page).collect(),
+            Self::Decoded(messages) => messages,
+        }
+    }
+}
 
 impl Serialize for Listed<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let Self(page) = self;
-        serializer.collect_seq(page.messages.iter().map(|message| MessageJson::new(message, page.notes_of(message.id))))
+        match self {
+            Self::Stored(page) => serializer.collect_seq(encoded(page)),
+            Self::Decoded(messages) => messages.serialize(serializer),
+        }
+    }
+}
+
+impl<'de: 'a, 'a> Deserialize<'de> for Listed<'a> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        Vec::deserialize(deserializer).map(Self::Decoded)
     }
 }
 

@@ -78,7 +78,7 @@ impl Endpoint for ChangePassword {
                 return Err(Invalid::new("old", "is missing: the current password, or a link's secret").into());
             }
         };
-        begin(context, &request, user, (Some(password), pass)).await
+        begin(context, &request, user, Some(password), pass).await
     }
 }
 

@@ -8,7 +8,7 @@ use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Spe
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::maintenance::Stored;
 use lockstep_gateway::maintenance::risks::{self, Risk};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 use utoipa::openapi::schema::ObjectBuilder;
 
@@ -26,10 +26,10 @@ impl Value for RiskId {
     }
 }
 
-#[derive(Serialize, ToSchema)]
-pub(super) struct RiskList {
+#[derive(Serialize, Deserialize, ToSchema)]
+pub struct RiskList {
     /// The gravest first. A trial has none.
-    risks: Vec<Risk>,
+    pub risks: Vec<Risk>,
 }
 
 async fn list(context: &Context<'_>) -> Result<RiskList, ApiError> {
@@ -45,7 +45,7 @@ async fn set_accepted(context: &Context<'_>, RiskId(id): RiskId, is_accepted: bo
     let changes = |risk: &&mut Risk| risk.id == id.as_str() && risk.accepted_by.is_some() != is_accepted;
     let Some(risk) = list.risks.iter_mut().find(changes) else { return Ok(list) };
 
-    // The entry comes first, so that no failure leaves an acceptance that the audit trail lacks.
+    // The entry comes first, so that no failure leaves an acceptance that the audit log lacks.
     let service = &context.api.service;
     let admin = context.me()?.clone();
     let act = Act::RiskAcceptance { name: id, is_accepted }.into();

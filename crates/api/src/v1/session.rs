@@ -220,7 +220,7 @@ impl Endpoint for SignIn {
         let (user, checked) = check_for_session(context, &user, password).await?;
         let offered = Offered { code: body.one_time_code.as_deref(), secret: body.factor_secret.as_deref() };
         let pass = Pass::check(context, &user, offered).await?;
-        begin(context, &request, user, (checked, pass)).await
+        begin(context, &request, user, checked, pass).await
     }
 }
 
@@ -230,7 +230,8 @@ pub(super) async fn begin<E>(
     context: &Context<'_>,
     request: &HttpRequest,
     user: UserName,
-    (checked, pass): (Option<Password>, Pass),
+    checked: Option<Password>,
+    pass: Pass,
 ) -> Answered<E>
 where
     E: for<'a> Endpoint<Answer<'a> = SignedIn<'a>>,

@@ -3,7 +3,7 @@
 use actix_web::http::Method;
 use lockstep_chat::{ChannelName, FileSum, FileUsage, Label, ReadFileUsage, UserName};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Spec, parameters};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 parameters! {
@@ -11,37 +11,38 @@ parameters! {
     pub(super) struct GetStorage {}
 }
 
-#[derive(Serialize, ToSchema)]
+#[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = ChannelStorage)]
-struct ChannelJson<'a> {
-    channel: &'a str,
-    title: Option<&'a str>,
-    files: u64,
-    bytes: u64,
+pub struct ChannelJson<'a> {
+    pub channel: &'a str,
+    pub title: Option<&'a str>,
+    pub files: u64,
+    pub bytes: u64,
 }
 
-#[derive(Serialize, ToSchema)]
+#[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = UserStorage)]
-struct UserJson<'a> {
-    user: &'a str,
-    files: u64,
-    bytes: u64,
+pub struct UserJson<'a> {
+    pub user: &'a str,
+    pub files: u64,
+    pub bytes: u64,
 }
 
-#[derive(Serialize, ToSchema)]
+#[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = StorageUse)]
 pub struct StorageJson<'a> {
-    files: u64,
-    bytes: u64,
+    pub files: u64,
+    pub bytes: u64,
     /// The setting `files.max_bytes`.
-    max_bytes: u64,
+    pub max_bytes: u64,
     /// The ten public channels with the most bytes, the largest first.
-    channels: Vec<ChannelJson<'a>>,
+    #[serde(borrow)]
+    pub channels: Vec<ChannelJson<'a>>,
     /// In all private channels and direct conversations together.
-    private_files: u64,
-    private_bytes: u64,
+    pub private_files: u64,
+    pub private_bytes: u64,
     /// The ten people with the most bytes, in all conversations.
-    users: Vec<UserJson<'a>>,
+    pub users: Vec<UserJson<'a>>,
 }
 
 impl<'a> StorageJson<'a> {

@@ -99,15 +99,15 @@ impl From<&SuspendedAccount> for AccountJson {
 #[schema(as = SuspendedToken)]
 pub struct TokenJson {
     /// `webhook`, `app` or `token`.
-    kind: &'static str,
+    pub kind: &'static str,
     /// The account under which it acts. For an app, also its name.
-    user: String,
-    id: Id,
+    pub user: String,
+    pub id: Id,
     /// The name of an app or a token.
-    name: Option<String>,
+    pub name: Option<String>,
     /// The channel of a webhook.
-    channel: Option<String>,
-    reason: ReasonJson,
+    pub channel: Option<String>,
+    pub reason: ReasonJson,
 }
 
 impl From<&(SuspendedToken, bool)> for TokenJson {
@@ -128,11 +128,11 @@ impl From<&(SuspendedToken, bool)> for TokenJson {
 
 #[derive(Serialize, ToSchema)]
 pub struct SuspensionList {
-    accounts: Vec<AccountJson>,
+    pub accounts: Vec<AccountJson>,
     /// The suspended tokens of active accounts. Replace their secrets, or revoke them.
-    tokens: Vec<TokenJson>,
+    pub tokens: Vec<TokenJson>,
     /// The unused accounts with private conversations that an admin can confirm in advance.
-    unconfirmed: Vec<String>,
+    pub unconfirmed: Vec<String>,
 }
 
 impl From<&Suspensions> for SuspensionList {

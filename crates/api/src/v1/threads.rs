@@ -54,10 +54,10 @@ impl JsonBody for MoveTarget {
     const EXAMPLE: &str = r#"{"channel": "design"}"#;
 }
 
-#[derive(Serialize, ToSchema)]
-pub(super) struct MovedThread {
+#[derive(Serialize, Deserialize, ToSchema)]
+pub struct MovedThread {
     /// The new id of the first message.
-    id: Id,
+    pub id: Id,
 }
 
 impl Endpoint for Move {

@@ -17,17 +17,17 @@ const SCOPES: [(&str, Scope); 3] = [("all", Scope::All), ("read", Scope::Read), 
 
 #[derive(Serialize, ToSchema)]
 #[schema(as = Token)]
-struct TokenJson<'a> {
-    id: Id,
+pub struct TokenJson<'a> {
+    pub id: Id,
     /// `program`, `browser`, `webhook`, `assistant` or `link`.
-    kind: &'a str,
+    pub kind: &'a str,
     /// The name of a program or an assistant, or the channel of a webhook.
-    name: Option<&'a str>,
+    pub name: Option<&'a str>,
     /// For a program: `all`, `read` or `post`.
-    scope: Option<&'a str>,
-    created_at: Instant,
+    pub scope: Option<&'a str>,
+    pub created_at: Instant,
     /// The last use, to about an hour.
-    used_at: Option<Instant>,
+    pub used_at: Option<Instant>,
 }
 
 impl<'a> From<&'a Token> for TokenJson<'a> {
@@ -54,10 +54,10 @@ impl<'a> From<&'a Token> for TokenJson<'a> {
 
 #[derive(Serialize, ToSchema)]
 pub struct TokenList<'a> {
-    tokens: Vec<TokenJson<'a>>,
+    pub tokens: Vec<TokenJson<'a>>,
     /// The id of the token or the session with which this request came.
     #[serde(skip_serializing_if = "Option::is_none")]
-    current: Option<Id>,
+    pub current: Option<Id>,
 }
 
 impl<'a> FromIterator<&'a Token> for TokenList<'a> {

@@ -24,7 +24,7 @@ use lockstep_gateway::json::messages::FileJson;
 use lockstep_gateway::service::files::StoredFile;
 use lockstep_parse::file_type::{BYTES, kind_of, or_by_name};
 use lockstep_protocol::operation::{IdempotencyKey, OperationError};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::ops::Range;
 use utoipa::ToSchema;
 use utoipa::openapi::Required;
@@ -82,9 +82,10 @@ parameters! {
     }
 }
 
-#[derive(Serialize, ToSchema)]
-pub(super) struct UploadedFile<'a> {
-    pub(super) file: FileJson<'a>,
+#[derive(Serialize, Deserialize, ToSchema)]
+pub struct UploadedFile<'a> {
+    #[serde(borrow)]
+    pub file: FileJson<'a>,
 }
 
 impl Endpoint for Upload {
@@ -148,7 +149,7 @@ pub(super) async fn store(
     let key = headers::scoped_key(context.me()?, context.key)?.key;
 
     let (id, known) = uploader.begin_or_resume(&begun, key.as_str()).await?;
-    let added = uploader.add((id, info.bytes), known, first, rest).await;
+    let added = uploader.add(id, info.bytes, known, first, rest).await;
     let bytes = added.map_err(|error| with_upload_key(error, key))?;
     Ok(File { id, info: FileInfo { bytes, ..info } })
 }
@@ -215,13 +216,7 @@ impl Uploader<'_> {
     }
 
     /// Sends the bytes of a file that began with the size `begun`, and returns its true size.
-    async fn add(
-        &self,
-        (id, begun): (FileId, u32),
-        known: u32,
-        first: Bytes,
-        mut parts: Rest,
-    ) -> Result<u32, ApiError> {
+    async fn add(&self, id: FileId, begun: u32, known: u32, first: Bytes, mut parts: Rest) -> Result<u32, ApiError> {
         let Some(mut upload) = self.file(id).upload().await? else {
             return self.compare(id, first, parts).await.map(|()| begun);
         };

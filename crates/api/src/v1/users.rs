@@ -22,17 +22,17 @@ use utoipa::ToSchema;
 
 #[derive(Serialize, ToSchema)]
 #[schema(as = User)]
-pub(super) struct UserJson<'a> {
-    handle: &'a str,
-    display_name: Option<&'a str>,
-    added_at: Instant,
-    admin: bool,
-    disabled: bool,
-    has_password: bool,
+pub struct UserJson<'a> {
+    pub handle: &'a str,
+    pub display_name: Option<&'a str>,
+    pub added_at: Instant,
+    pub admin: bool,
+    pub disabled: bool,
+    pub has_password: bool,
     /// The last use of a token, to about an hour.
-    seen_at: Option<Instant>,
+    pub seen_at: Option<Instant>,
     #[serde(flatten)]
-    attributes: AttributesJson,
+    pub attributes: AttributesJson,
 }
 
 impl<'a> From<&'a Profile> for UserJson<'a> {
@@ -53,10 +53,10 @@ impl<'a> From<&'a Profile> for UserJson<'a> {
 
 #[derive(Serialize, ToSchema)]
 pub struct UserList<'a> {
-    users: Vec<UserJson<'a>>,
+    pub users: Vec<UserJson<'a>>,
     /// The `cursor` of the next page, if there is one.
-    next: Option<&'a str>,
-    has_more: bool,
+    pub next: Option<&'a str>,
+    pub has_more: bool,
 }
 
 impl<'a> From<&'a AccountPage> for UserList<'a> {

@@ -1,4 +1,4 @@
-//! The audit trail: account changes, messages that admins deleted, and the acts of operators. Gateways also get the
+//! The audit log: account changes, messages that admins deleted, and the acts of operators. Gateways also get the
 //! account changes as events.
 
 use crate::request::context::Context;

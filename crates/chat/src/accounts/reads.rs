@@ -1,4 +1,4 @@
-//! Read the accounts and the audit trail.
+//! Read the accounts and the audit log.
 
 use crate::accounts;
 use crate::accounts::attributes::Profile;
@@ -64,7 +64,7 @@ pub struct AuditPage {
     pub has_more: bool,
 }
 
-/// The audit trail, newest first. `before` is an entry number.
+/// The audit log, newest first. `before` is an entry number.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadAudit {
     pub limit: u32,
@@ -98,7 +98,7 @@ pub struct ReadAuditOf {
 
 /// The number, the actor, the affected user and the type of each entry of the chunk that begins at `first`, newest first.
 fn audit_rows(store: &Overlay<'_>, first: u64) -> Result<TextRows<4>> {
-    memo::recall(store.memo(), (Fact::AuditChunk, stamps::audit_chunk(first).as_str()), || {
+    memo::recall(store.memo(), Fact::AuditChunk, stamps::audit_chunk(first).as_str(), || {
         let mut rows = TextRows::default();
         let range = KeyRange { from: keys::audit(first), to: Some(keys::audit(first + AUDIT_CHUNK_ENTRIES)) };
         store.kv().scan(Table::Store, &range, Direction::Reverse, &mut |key, value| {

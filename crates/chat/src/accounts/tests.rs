@@ -1,4 +1,4 @@
-//! Tests of accounts, password links and the audit trail.
+//! Tests of accounts, password links and the audit log.
 
 use crate::testing::prelude::*;
 

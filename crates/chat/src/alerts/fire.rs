@@ -65,7 +65,7 @@ impl DueTimer {
     fn release<'e>(&'e self, context: &mut Context<'_, '_, 'e>, id: SourceId, key: [u8; 32]) -> Result<()> {
         let Some(source) = on_call::source(context.store, id)? else { return Ok(()) };
         let Some(team) = on_call::team(context.store, source.team)? else { return Ok(()) };
-        Incident::read(context.store, (&source, team), key, &self.duty)?.release(context, &self.text)
+        Incident::read(context.store, &source, team, key, &self.duty)?.release(context, &self.text)
     }
 
     fn review<'e>(&'e self, context: &mut Context<'_, '_, 'e>, id: TeamId) -> Result<()> {

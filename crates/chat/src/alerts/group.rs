@@ -41,7 +41,8 @@ pub(super) struct Incident<'s> {
 impl<'s> Incident<'s> {
     pub(super) fn read(
         store: &Overlay<'_>,
-        (source, team): (&'s AlertSource, OnCallTeam),
+        source: &'s AlertSource,
+        team: OnCallTeam,
         key: [u8; 32],
         duty: &'s Duty,
     ) -> Result<Self> {
@@ -70,7 +71,7 @@ impl<'s> Incident<'s> {
 
         if let Some(firing) = firing {
             let fires = |fingerprint| self.members.fires(fingerprint);
-            let live = self.group.sift(context.store, roster, (&firing.card, self.duty.now), &fires)?;
+            let live = self.group.sift(context.store, roster, &firing.card, self.duty.now, &fires)?;
             if !live.is_empty() || roster.firing.is_empty() || roster.is_partial() {
                 let held = (roster.firing.len() - live.len()) as u32;
                 let roster = Roster { firing: live, count: roster.count.saturating_sub(held), ..roster.clone() };

@@ -128,7 +128,8 @@ impl Group {
         &self,
         store: &mut Overlay<'_>,
         roster: &Roster,
-        (card, now): (&AlertCard, Timestamp),
+        card: &AlertCard,
+        now: Timestamp,
         fires: &dyn Fn(u64) -> bool,
     ) -> Result<Vec<GroupMember>> {
         let mut live = Vec::new();

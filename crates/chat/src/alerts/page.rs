@@ -54,7 +54,8 @@ impl NewPage {
     fn check(
         &self,
         store: &Overlay<'_>,
-        (user, share): (&UserName, Option<u64>),
+        user: &UserName,
+        share: Option<u64>,
         person: Option<&UserName>,
     ) -> Result<OnCallTeam, Failure> {
         let mut team = require_team(store, user, self.team)?;
@@ -73,7 +74,7 @@ impl NewPage {
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName, person: Option<&UserName>) -> Validated {
-        let team = self.check(store, (user, Some(index::quota_owner(user))), person)?;
+        let team = self.check(store, user, Some(index::quota_owner(user)), person)?;
         self.duty.require_current(store, team.id)?;
         Ok(team.channel)
     }
@@ -81,7 +82,7 @@ impl NewPage {
     fn open<'e>(&'e self, context: &mut Context<'_, '_, 'e>, person: Option<&UserName>) -> Result<Done, Failure> {
         context.require_newest()?;
         let share = if context.replays(OldRule::NoPageQuotas) { None } else { Some(index::quota_owner(context.user)) };
-        let team = self.check(context.store, (context.user, share), person)?;
+        let team = self.check(context.store, context.user, share, person)?;
 
         let alert = Alert { share, ..steps::new_alert(context, team, AlertOrigin::Person, self.card.clone()) };
         steps::open(context, alert, &self.text, &self.duty)?;

@@ -73,7 +73,7 @@ impl AlertPage {
 /// The numbers of open, firing and unanswered alerts in a section.
 fn counts(store: &Overlay<'_>, section: &[u8]) -> Result<[u32; 3]> {
     let name = format!("{ALERTS}\0{}", section.escape_ascii());
-    memo::recall(store.memo(), (Fact::AlertCounts, name.as_str()), || {
+    memo::recall(store.memo(), Fact::AlertCounts, name.as_str(), || {
         let mut page = AlertPage::default();
         store.records::<Listed>(&keys::under(section, None))?.iter().for_each(|listed| page.count(listed));
         Ok([page.open, page.firing, page.unanswered])

@@ -139,12 +139,13 @@ impl SourceReport {
     fn take<'e>(
         &'e self,
         context: &mut Context<'_, '_, 'e>,
-        origin: (&AlertSource, OnCallTeam),
+        source: &AlertSource,
+        team: OnCallTeam,
         alert: Option<Alert>,
         roster: &Roster,
     ) -> Result<Option<AlertId>> {
         let id = alert.as_ref().map(|alert| alert.id);
-        let incident = |store: &Overlay<'_>| Incident::read(store, origin, index::hash_of(&self.key), &self.duty);
+        let incident = |store: &Overlay<'_>| Incident::read(store, source, team, index::hash_of(&self.key), &self.duty);
 
         match (&self.signal, alert) {
             (AlertSignal::Fire { text, card, .. }, _) => {
@@ -266,7 +267,7 @@ impl Operation for ReportAlertFrom {
         context.require_newest()?;
         let (source, team, alert) = report.check(context.store, roster)?;
 
-        let id = report.take(context, (&source, team), alert, roster)?;
+        let id = report.take(context, &source, team, alert, roster)?;
         report.record_receipt(context, source);
         Ok(id)
     }

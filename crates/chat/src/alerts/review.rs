@@ -35,7 +35,7 @@ pub(super) fn go_on(context: &mut Context<'_, '_, '_>, team: &OnCallTeam, duty: 
         let is_from_this_shift = is_from_later && (has_holder || begins_with_others);
 
         is_inherited |= !is_from_this_shift;
-        look_at(context, alert, team, (duty, review.is_handover && !is_from_this_shift))?;
+        look_at(context, alert, team, duty, review.is_handover && !is_from_this_shift)?;
     }
 
     review.after = ids.get(ALERTS_PAGE_MAX - 1).copied();
@@ -53,7 +53,8 @@ fn look_at(
     context: &mut Context<'_, '_, '_>,
     old: Alert,
     team: &OnCallTeam,
-    (duty, is_handover): (&Duty, bool),
+    duty: &Duty,
+    is_handover: bool,
 ) -> Result<()> {
     let mut alert = old.clone();
     if alert.state() == AlertState::Firing && !alert.is_quiet() {

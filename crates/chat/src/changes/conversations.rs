@@ -54,7 +54,7 @@ impl OwnPage {
 }
 
 fn closings(store: &Overlay<'_>, user: &UserName) -> Result<Closings, Failure> {
-    memo::recall(store.memo(), (Fact::Closings, user), || ReadClosings.answer(store, Reader::user(user)))
+    memo::recall(store.memo(), Fact::Closings, user, || ReadClosings.answer(store, Reader::user(user)))
 }
 
 /// A further page of a whole answer to `ReadChanges`.

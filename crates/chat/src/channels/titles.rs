@@ -33,7 +33,7 @@ fn has_title(store: &Overlay<'_>, private: &ChannelName, letters: &str) -> Resul
 
 /// The name of each private channel, and the letters of its title. A post waits for this list.
 fn all_titles(store: &Overlay<'_>) -> Result<TextRows<2>> {
-    memo::recall(store.memo(), (Fact::PrivateTitles, TITLES), || {
+    memo::recall(store.memo(), Fact::PrivateTitles, TITLES, || {
         let mut titles = TextRows::default();
         let name_of = |key: &[u8], _: &[u8]| keys::name_of(key, 0, ChannelName::new);
         for name in scan::all(store.kv(), &keys::titled_channels(None), name_of)? {

@@ -90,7 +90,7 @@ fn named_channels(
 
 fn names_of_public(store: &Overlay<'_>, reader: Reader<'_>) -> Result<Names, Failure> {
     let memo = if reader.limited_to(store)?.is_none() { store.memo() } else { None };
-    memo::recall(memo, (Fact::ChannelNames, CHANNELS), || {
+    memo::recall(memo, Fact::ChannelNames, CHANNELS, || {
         let (mut names, mut work, mut next) = (Names::default(), 0, Some(None));
         while let Some(after) = next {
             let page = ReadChannels { limit: PAGE_MAX, after }.answer(store, reader)?;
@@ -137,7 +137,7 @@ impl Read for FindChannels {
             };
             let name = &described.channel.name;
             let count = || scan::all(store.kv(), &keys::members(name, None), |_, _| Ok(())).map(|all| all.len());
-            let member_count = memo::recall(store.memo(), (Fact::MemberCount, name), count)?;
+            let member_count = memo::recall(store.memo(), Fact::MemberCount, name, count)?;
             Ok(FoundChannel { member_count, is_joined: conversations::is_member(store, name, &self.user)?, described })
         })
     }

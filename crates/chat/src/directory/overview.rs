@@ -104,7 +104,7 @@ impl ReadChannelFacts {
 }
 
 fn last_post_at(store: &Overlay<'_>, channel: &ChannelName) -> Result<Option<Timestamp>> {
-    memo::recall(store.memo(), (Fact::LastPostTime, channel), || {
+    memo::recall(store.memo(), Fact::LastPostTime, channel, || {
         let Some(id) = blocks::newest(store.kv(), channel, None)? else { return Ok(None) };
         Ok(Some(notes::posted_at(id, &notes::of(store, channel, id)?)))
     })

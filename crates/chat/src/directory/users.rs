@@ -92,7 +92,7 @@ impl FindUsers {
     /// After a change, only one chunk is read again. Hashes choose its bounds, so a new account shifts no other chunk.
     fn names_of_everybody(&self, store: &Overlay<'_>) -> Result<Names> {
         let name = format!("{PEOPLE}\0{:?}", self.filter);
-        memo::recall(store.memo(), (Fact::PeopleNames, name.as_str()), || {
+        memo::recall(store.memo(), Fact::PeopleNames, name.as_str(), || {
             let users = scan::all(store.kv(), &keys::accounts(None), |key, _| keys::name_of(key, 0, UserName::new))?;
             let mut names = Names::default();
             for chunk in users.chunk_by(|_, next| !xxh3_64(next.as_str().as_bytes()).is_multiple_of(CHUNK_USERS)) {
@@ -106,7 +106,7 @@ impl FindUsers {
     fn names_of_chunk(&self, store: &Overlay<'_>, users: &[UserName]) -> Result<Names> {
         let handles = Vec::from_iter(users.iter().map(UserName::as_str));
         let name = format!("{}\0{:?} {}", handles.first().unwrap_or(&""), self.filter, handles.len());
-        memo::recall_with(store.memo(), (Fact::ChunkOfPeopleNames, &name), &handles, || {
+        memo::recall_with(store.memo(), Fact::ChunkOfPeopleNames, &name, &handles, || {
             let mut names = Names::default();
             for user in users {
                 if let Some(profile) = Profile::find(store, user)? {
@@ -128,7 +128,7 @@ impl FindUsers {
     /// The handles of the members of the read's channel. Empty if the read has no channel.
     fn members(&self, store: &Overlay<'_>) -> Result<String> {
         let Some(channel) = &self.channel else { return Ok(String::new()) };
-        memo::recall(store.memo(), (Fact::MemberHandles, channel), || {
+        memo::recall(store.memo(), Fact::MemberHandles, channel, || {
             let members = memberships::all_members(store, channel)?;
             Ok(Vec::from_iter(members.iter().map(UserName::as_str)).join(" "))
         })

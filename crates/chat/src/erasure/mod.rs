@@ -1,6 +1,6 @@
 //! Erases one person: their messages, files, reactions, stars, votes and profile. `lockstep user erase` sends these operations.
 //!
-//! The handle stays with the disabled account, so that nobody inherits its conversations, and in the audit trail. A removed
+//! The handle stays with the disabled account, so that nobody inherits its conversations, and in the audit log. A removed
 //! address stays, too, because it keeps single sign-on from giving the person a new account.
 
 pub mod excerpt;
@@ -146,7 +146,7 @@ fn erase_from(context: &mut Context<'_, '_, '_>, block: &BlockRef, id: Timestamp
         polls::erase_vote(context.store, message, user);
     }
     for reaction in reactions::all(context.store, message)?.iter().filter(|reaction| reaction.users.contains(user)) {
-        if reactions::set(context.store, message, (user, &reaction.name, false))?.is_some_and(|left| !left.has_any) {
+        if reactions::set(context.store, message, user, &reaction.name, false)?.is_some_and(|left| !left.has_any) {
             notes.retain(|note| *note != Note::HasReactions);
             notes::put(context.store, &block.channel, id, notes.clone());
         }

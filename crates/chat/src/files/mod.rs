@@ -112,7 +112,8 @@ pub(crate) fn has_space(store: &Overlay<'_>, bytes: u32, bytes_max: u64) -> Resu
 pub(crate) fn begin(
     store: &mut Overlay<'_>,
     id: FileId,
-    (channel, user): (&ChannelName, &UserName),
+    channel: &ChannelName,
+    user: &UserName,
     info: &FileInfo,
 ) -> Result<()> {
     if uploads::bytes_max(store, id)?.is_none() {

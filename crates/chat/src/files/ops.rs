@@ -72,7 +72,7 @@ impl Operation for BeginFile {
         if !context.replays(OldRule::NoUploadLimits) {
             uploads::begin(context.store, FileId(context.at), context.user, &self.info, self.bytes_max)?;
         }
-        files::begin(context.store, FileId(context.at), (&self.channel, context.user), &self.info)?;
+        files::begin(context.store, FileId(context.at), &self.channel, context.user, &self.info)?;
         Ok(context.done())
     }
 }

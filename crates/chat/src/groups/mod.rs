@@ -130,7 +130,7 @@ fn find_by_origin(store: &Overlay<'_>, source: Source, id: &str) -> Result<Optio
 }
 
 pub(crate) fn all(store: &Overlay<'_>) -> Result<Vec<Group>> {
-    memo::recall(store.memo(), (Fact::Groups, stamps::GROUPS), || store.records(&under(&key("g", &[]), None)))
+    memo::recall(store.memo(), Fact::Groups, stamps::GROUPS, || store.records(&under(&key("g", &[]), None)))
 }
 
 fn require_space(store: &Overlay<'_>) -> Result<(), Failure> {
@@ -139,7 +139,7 @@ fn require_space(store: &Overlay<'_>) -> Result<(), Failure> {
 
 /// The keys of a user's groups, each with the time of joining.
 pub(crate) fn of_user(store: &Overlay<'_>, user: &UserName) -> Result<Vec<(UserName, Timestamp)>> {
-    memo::recall(store.memo(), (Fact::JoinedGroups, user), || {
+    memo::recall(store.memo(), Fact::JoinedGroups, user, || {
         let all = store.pairs(&under(&key("u", &[user]), None))?;
         all.iter().map(|(key, value)| Ok((keys::name_of(key, 3, UserName::new)?, decode(key, value)?))).collect()
     })

@@ -273,7 +273,7 @@ fn renew(context: &mut Context<'_, '_, '_>, group: &Group, users: &[UserName]) -
         if group.pending.has_role && group.role == Some(GroupRole::Guest) {
             roles::give(context, group, user)?;
         } else if roles::is_active_person(context.store, user)? {
-            roles::give_channels(context, (group, &group.pending.channels), user)?;
+            roles::give_channels(context, group, &group.pending.channels, user)?;
         }
     }
     Ok(())

@@ -33,12 +33,13 @@ pub(super) fn give(context: &mut Context<'_, '_, '_>, group: &Group, user: &User
         Some(GroupRole::Admin) => settle_admin(context, user)?,
         None => {}
     }
-    give_channels(context, (group, &group.channels), user)
+    give_channels(context, group, &group.channels, user)
 }
 
 pub(super) fn give_channels(
     context: &mut Context<'_, '_, '_>,
-    (group, channels): (&Group, &[ChannelName]),
+    group: &Group,
+    channels: &[ChannelName],
     user: &UserName,
 ) -> Result<(), Failure> {
     if group.role == Some(GroupRole::Guest) || !reach::is_guest(context.store, user)? {

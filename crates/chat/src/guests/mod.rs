@@ -43,7 +43,8 @@ pub(crate) fn has_ended(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
 pub(crate) fn set_reach(
     context: &mut Context<'_, '_, '_>,
     user: &UserName,
-    (reach, ends_at): (Reach, Option<Timestamp>),
+    reach: Reach,
+    ends_at: Option<Timestamp>,
 ) -> Result<Done, Failure> {
     let account = accounts::require_known(context.store, user)?;
     if reach != Reach::Team && account.is_admin {
@@ -89,7 +90,7 @@ pub(crate) fn demote(
     user: &UserName,
     is_kept: impl Fn(&Overlay<'_>, &ChannelName) -> Result<bool>,
 ) -> Result<(), Failure> {
-    set_reach(context, user, (Reach::Guest, None))?;
+    set_reach(context, user, Reach::Guest, None)?;
     Ok(leave_channels(context, user, |store, channel| {
         Ok(!restrictions::is_private(store, channel)? && !is_kept(store, channel)?)
     })?)
@@ -121,7 +122,7 @@ impl GuestAccess {
         let caller = context.user;
         let keys = self.keys(context.store, context.user)?;
         let was_guest = reach::is_guest(context.store, user)?;
-        let done = set_reach(context, user, (Reach::Guest, self.ends_at))?;
+        let done = set_reach(context, user, Reach::Guest, self.ends_at)?;
         if self.channels.is_some() {
             let must_leave = |store: &Overlay<'_>, channel: &ChannelName| {
                 // A deleted channel would otherwise return to the guest when it is restored.
@@ -198,8 +199,8 @@ impl Operation for SetReach {
             {
                 Ok(context.done())
             }
-            ReachChange::Team => set_reach(context, &self.user, (Reach::Team, None)),
-            ReachChange::Invited => set_reach(context, &self.user, (Reach::Invited, None)),
+            ReachChange::Team => set_reach(context, &self.user, Reach::Team, None),
+            ReachChange::Invited => set_reach(context, &self.user, Reach::Invited, None),
             ReachChange::Guest(access) => access.grant(context, &self.user),
         }
     }
@@ -283,7 +284,7 @@ impl Operation for LimitApp {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
         self.change.apply(context)?;
-        set_reach(context, &self.change.name, (Reach::Invited, None))
+        set_reach(context, &self.change.name, Reach::Invited, None)
     }
 }
 

@@ -52,7 +52,8 @@ pub(crate) fn retained_since(kv: &dyn ReadKv, channel: &ChannelName, id: Timesta
 pub(crate) fn add<'e>(
     context: &mut Context<'_, '_, 'e>,
     channel: &'e ChannelName,
-    (id, message): (Timestamp, &'e ImportedMessage),
+    id: Timestamp,
+    message: &'e ImportedMessage,
 ) -> Result<bool> {
     let known = keys::imported(channel, message.posted_at);
     if context.store.has(&known)? {
@@ -91,7 +92,7 @@ pub(crate) fn add<'e>(
             }
             ImportedDetail::Reaction(name, users) => {
                 for user in users {
-                    let given = reactions::set(context.store, (channel, id), (user, name, true))?;
+                    let given = reactions::set(context.store, (channel, id), user, name, true)?;
                     if given.is_some() && !message_notes.contains(&Note::HasReactions) {
                         message_notes.push(Note::HasReactions);
                     }
@@ -108,7 +109,7 @@ pub(crate) fn add<'e>(
     context.messages.add(channel, (id, message.user.as_str(), message.text.as_str()));
     notes::put(context.store, channel, id, message_notes.clone());
     if let Some((first, visibility)) = thread {
-        threads::join(context.store, (channel, first), (id, message.posted_at), visibility)?;
+        threads::join(context.store, (channel, first), id, message.posted_at, visibility)?;
     }
     if notes::is_deleted(&message_notes) {
         threads::deleted::adjust(context, channel, &message_notes, 1)?;

@@ -42,7 +42,7 @@ pub(crate) fn message(
         remove(store, key, !is_deleted_here)?;
         deleted::adjust(context, channel, &notes, -i32::from(is_deleted))?;
     } else if !is_deleted_here {
-        update::empty(store, (&block, id), &mut notes, context.at)?;
+        update::empty(store, &block, id, &mut notes, context.at)?;
         stars::clear(store, key)?;
         store.delete(records::remaining_files(channel, id));
         notes::put(store, channel, id, notes);

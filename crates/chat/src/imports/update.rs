@@ -185,7 +185,7 @@ pub(crate) fn apply(
         && edited_at(message) == records::changed_at(&notes)
         && !records::is_changed_here(context.store, key, &notes)?;
     if has_new_text && let Some(at) = deleted_at(message) {
-        empty(context.store, (&block, id), &mut notes, at)?;
+        empty(context.store, &block, id, &mut notes, at)?;
         context.emit(Change::MessageDeleted { channel: channel.clone(), id });
     } else if has_new_text || has_lost_file {
         if has_new_text || is_retold {
@@ -201,7 +201,7 @@ pub(crate) fn apply(
         }
     }
     for (user, name) in new_reactions(context.store, key, message)? {
-        if reactions::set(context.store, key, (user, name, true))?.is_some() && !notes.contains(&Note::HasReactions) {
+        if reactions::set(context.store, key, user, name, true)?.is_some() && !notes.contains(&Note::HasReactions) {
             notes.push(Note::HasReactions);
         }
     }
@@ -222,7 +222,8 @@ fn replace_notes(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>, notes: 
 /// Turns a message into the placeholder of a deleted one. The caller stores the notes.
 pub(super) fn empty(
     store: &mut Overlay<'_>,
-    (block, id): (&blocks::BlockRef, Timestamp),
+    block: &blocks::BlockRef,
+    id: Timestamp,
     notes: &mut Vec<Note>,
     at: Timestamp,
 ) -> Result<()> {

@@ -77,7 +77,7 @@ pub(crate) fn joined(store: &Overlay<'_>, user: &UserName) -> Result<Vec<Channel
 }
 
 fn watching(store: &Overlay<'_>, user: &UserName) -> Result<Vec<ChannelName>> {
-    memo::recall(store.memo(), (Fact::Watching, user), || {
+    memo::recall(store.memo(), Fact::Watching, user, || {
         let mut watching = Vec::new();
         while watching.len() < JOINED_MAX
             && let Some(next) = keys::next_watched(store.kv(), user, watching.last())?
@@ -100,7 +100,7 @@ pub(crate) fn read_positions(store: &Overlay<'_>, user: &UserName, all: &mut [Ca
 
 /// The user's choice for each candidate.
 pub(super) fn choices(store: &Overlay<'_>, user: &UserName, all: &[Candidate]) -> Result<Vec<Option<Choice>>> {
-    let first: Vec<(ChannelName, Choice)> = memo::recall(store.memo(), (Fact::Choices, user), || {
+    let first: Vec<(ChannelName, Choice)> = memo::recall(store.memo(), Fact::Choices, user, || {
         scan::take(store.kv(), &keys::all_choices(user), (CHOICES_MAX, Direction::Forward), |key, value| {
             Ok((name_of(key, 2, ChannelName::new)?, decode(key, value)?))
         })

@@ -44,7 +44,8 @@ pub(super) fn of(store: &Overlay<'_>, user: &UserName, channel: &ChannelName) ->
 
 pub(super) fn set(
     store: &mut Overlay<'_>,
-    (user, channel): (&UserName, &ChannelName),
+    user: &UserName,
+    channel: &ChannelName,
     level: Level,
     at: Timestamp,
 ) -> Result<()> {

@@ -55,7 +55,8 @@ pub(crate) fn of(store: &Overlay<'_>, user: &UserName, thread: Timestamp) -> Res
 
 pub(super) fn change(
     store: &mut Overlay<'_>,
-    (user, thread): (&UserName, Timestamp),
+    user: &UserName,
+    thread: Timestamp,
     change: impl FnOnce(&mut Follow),
 ) -> Result<()> {
     let mut follow = of(store, user, thread)?;
@@ -81,7 +82,7 @@ pub(super) fn wake(
 ) -> Result<()> {
     store.delete(keys::watched(user, channel).key(of(store, user, thread)?.active_at));
     store.put(keys::watched(user, channel).key(at), encode(&thread));
-    change(store, (user, thread), |follow| {
+    change(store, user, thread, |follow| {
         follow.after.get_or_insert(Timestamp(at.0.saturating_sub(1)));
         follow.active_at = at;
     })

@@ -106,7 +106,8 @@ pub(crate) fn reaches(store: &Overlay<'_>, user: &UserName, id: Timestamp) -> Re
 /// The newest messages between two ids, both exclusive, that mention the user through one of these groups.
 pub(crate) fn between(
     store: &Overlay<'_>,
-    (user, channel): (&UserName, &ChannelName),
+    user: &UserName,
+    channel: &ChannelName,
     groups: &[Joined],
     (after, before): (Option<Timestamp>, Option<Timestamp>),
 ) -> Result<Vec<Timestamp>> {
@@ -132,16 +133,17 @@ pub(crate) fn may_exist_after(store: &Overlay<'_>, channel: &ChannelName, after:
 /// Runs when a conversation's position moves from `from` to `to`.
 pub(crate) fn follow_passed_replies(
     store: &mut Overlay<'_>,
-    (user, channel): (&UserName, &ChannelName),
+    user: &UserName,
+    channel: &ChannelName,
     (from, to): (Option<Timestamp>, Timestamp),
 ) -> Result<()> {
     let bounds = (from, to.0.checked_add(1).map(Timestamp));
-    for id in between(store, (user, channel), &groups::of_user(store, user)?, bounds)? {
+    for id in between(store, user, channel, &groups::of_user(store, user)?, bounds)? {
         let Some((thread, false)) = notes::thread(&notes::of(store, channel, id)?) else { continue };
         let follow = follows::of(store, user, thread)?;
         if !follow.covers(id) && follow.new_after().is_none_or(|after| after >= id) {
             follows::wake(store, user, (channel, thread), id.max(follow.active_at))?;
-            follows::change(store, (user, thread), |follow| follow.after = Some(Timestamp(id.0 - 1)))?;
+            follows::change(store, user, thread, |follow| follow.after = Some(Timestamp(id.0 - 1)))?;
             follows::settle(store, user, (channel, thread))?;
         }
     }

@@ -181,7 +181,8 @@ pub(super) fn remove(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) -> 
 /// Keeps the old mentions in hidden replies new, when a conversation's position moves from `from` to `to`.
 pub(crate) fn keep_old_replies(
     store: &mut Overlay<'_>,
-    (user, channel): (&UserName, &ChannelName),
+    user: &UserName,
+    channel: &ChannelName,
     (from, to): (Option<Timestamp>, Timestamp),
 ) -> Result<()> {
     if store.read::<Timestamp>(keys::LAST_OF_VERSION_9)?.is_some_and(|last| last <= from.unwrap_or_default()) {
@@ -214,11 +215,13 @@ fn counts(store: &Overlay<'_>, user: &UserName, (channel, id): MessageKey<'_>) -
 /// Adds the messages after this one that mention the user only through one of these groups.
 pub(crate) fn add_unread_of_groups(
     store: &Overlay<'_>,
-    (user, channel): (&UserName, &ChannelName),
-    (groups, after): (&[Joined], Option<Timestamp>),
+    user: &UserName,
+    channel: &ChannelName,
+    groups: &[Joined],
+    after: Option<Timestamp>,
     mut count: u32,
 ) -> Result<u32> {
-    for id in group_mentions::between(store, (user, channel), groups, (after, None))? {
+    for id in group_mentions::between(store, user, channel, groups, (after, None))? {
         let thread = notes::thread(&notes::of(store, channel, id)?);
         let follow = thread.map(|(thread, _)| follows::of(store, user, thread)).transpose()?.unwrap_or_default();
         count += u32::from(!follow.covers(id) && stored(store, user, (channel, id))?.is_none());

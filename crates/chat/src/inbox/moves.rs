@@ -78,7 +78,7 @@ impl MovingThread<'_> {
 
             store.delete(key);
             store.delete(keys::follows(user).key(from.1));
-            follows::change(store, (user, to.1), |follow| *follow = new)?;
+            follows::change(store, user, to.1, |follow| *follow = new)?;
             if store.delete_if_present(keys::watched(user, from.0).key(old.active_at))? {
                 store.put(keys::watched(user, to.0).key(old.active_at), encode(&to.1));
             }

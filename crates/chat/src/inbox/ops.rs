@@ -79,7 +79,7 @@ impl Operation for MarkThreadRead {
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let (channel, thread) = thread_of(context.store, context.user, self.thread)?;
-        follows::change(context.store, (context.user, thread), |follow| follow.read = self.id.min(context.at))?;
+        follows::change(context.store, context.user, thread, |follow| follow.read = self.id.min(context.at))?;
         follows::settle(context.store, context.user, (&channel, thread))?;
         Ok(finish(context))
     }
@@ -115,7 +115,7 @@ impl Operation for MarkThreadUnread {
         let id = self.0.id.min(context.at);
         let (channel, thread) = thread_of(context.store, user, self.0.thread)?;
         follows::wake(context.store, user, (&channel, thread), context.at)?;
-        follows::change(context.store, (user, thread), |follow| {
+        follows::change(context.store, user, thread, |follow| {
             follow.after = follow.after.min(Some(id));
             follow.ended_at = follow.ended_at.min(id);
         })?;
@@ -159,7 +159,7 @@ impl Operation for FollowThread {
         let (channel, thread) = thread_of(store, user, self.thread)?;
         match self.is_followed {
             true => follows::wake(store, user, (&channel, thread), at)?,
-            false => follows::change(store, (user, thread), |follow| (follow.after, follow.ended_at) = (None, at))?,
+            false => follows::change(store, user, thread, |follow| (follow.after, follow.ended_at) = (None, at))?,
         }
         follows::settle(store, user, (&channel, thread))?;
         Ok(finish(context))
@@ -221,9 +221,9 @@ impl Operation for SetLevel {
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         for gone in self.displaced(context.store, context.user)? {
-            choices::set(context.store, (&gone, &self.channel), Level::All, context.at)?;
+            choices::set(context.store, &gone, &self.channel, Level::All, context.at)?;
         }
-        choices::set(context.store, (context.user, &self.channel), self.level, context.at)?;
+        choices::set(context.store, context.user, &self.channel, self.level, context.at)?;
         Ok(finish(context))
     }
 }

@@ -37,7 +37,7 @@ impl ReadMentions {
             let after = if newest.len() == count { newest.keys().next().copied() } else { None };
             let range = keys::mentions(user, &channel, &between(after, self.before));
             let mut ids = scan::take(store.kv(), &range, (count, Direction::Forward), |key, _| keys::id_of(key))?;
-            ids.extend(group_mentions::between(store, (user, &channel), &mentioned.groups, (after, self.before))?);
+            ids.extend(group_mentions::between(store, user, &channel, &mentioned.groups, (after, self.before))?);
             newest.extend(ids.into_iter().map(|id| (id, channel.clone())));
             while newest.len() > count {
                 newest.pop_first();

@@ -34,7 +34,7 @@ pub(crate) struct Mentioned {
 pub(super) fn of(store: &Overlay<'_>, user: &UserName) -> Result<BTreeMap<ChannelName, Mentioned>> {
     let groups = groups::of_user(store, user)?;
     let names = Vec::from_iter(groups.iter().map(|(group, _)| group.as_str()));
-    memo::recall_with(store.memo(), (Fact::Mentioned, user.as_str()), &names, || find(store, user, &groups))
+    memo::recall_with(store.memo(), Fact::Mentioned, user.as_str(), &names, || find(store, user, &groups))
 }
 
 fn find(store: &Overlay<'_>, user: &UserName, groups: &[Joined]) -> Result<BTreeMap<ChannelName, Mentioned>> {

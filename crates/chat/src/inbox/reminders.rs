@@ -155,7 +155,7 @@ pub struct ReadLaterMarks {
 
 /// Each opening page asks for both lists, and they are empty for most users.
 fn has_later_marks(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
-    memo::recall(store.memo(), (Fact::HasLaterMarks, user), || {
+    memo::recall(store.memo(), Fact::HasLaterMarks, user, || {
         Ok(newest_in(store, keys::saved(user))?.is_some() || newest_in(store, keys::reminders(user))?.is_some())
     })
 }

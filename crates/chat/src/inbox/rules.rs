@@ -86,7 +86,7 @@ impl<'a> Standing<'a> {
     pub(super) fn of(store: &'a Overlay<'a>, user: &'a UserName, channel: ChannelName) -> Result<Self> {
         let read = store.read(&read_position(user, &channel))?.unwrap_or_default();
         let choice = choices::of(store, user, &channel)?;
-        Self::with(store, user, channel, (read, choice))
+        Self::with(store, user, channel, read, choice)
     }
 
     /// For a caller that has read the position and the choice already.
@@ -94,7 +94,8 @@ impl<'a> Standing<'a> {
         store: &'a Overlay<'a>,
         user: &'a UserName,
         channel: ChannelName,
-        (read, choice): (Timestamp, Choice),
+        read: Timestamp,
+        choice: Choice,
     ) -> Result<Self> {
         let joined_at = memberships::joined_at(store, &channel, user)?;
         Ok(Self { store, user, channel, read, choice, joined_at, newest_marked: Timestamp(u64::MAX) })
@@ -136,9 +137,9 @@ impl<'a> Standing<'a> {
         let pending = if may_be_marked { marks::pending(store, user, id)? } else { None };
         let (reason, is_from_edit) = match pending {
             Some(Pending::Edit(_)) if is_named => (Some(Reason::Mention), true),
-            Some(Pending::Finished(_)) => (self.reason(id, &notes, (is_named, false))?, true),
+            Some(Pending::Finished(_)) => (self.reason(id, &notes, is_named, false)?, true),
             _ if self.covers(id, &notes)? => return Ok(None),
-            pending => (self.reason(id, &notes, (is_named, is_named && pending.is_some()))?, false),
+            pending => (self.reason(id, &notes, is_named, is_named && pending.is_some())?, false),
         };
         let Some(reason) = reason else { return Ok(None) };
         let item = Item { id, channel: channel.clone(), reason, thread: notes::thread(&notes), is_from_edit };
@@ -160,11 +161,11 @@ impl<'a> Standing<'a> {
     /// Whether only a position keeps a message out of the inbox.
     pub(super) fn has_passed(&self, id: Timestamp) -> Result<bool> {
         let notes = notes::of(self.store, &self.channel, id)?;
-        Ok(self.covers(id, &notes)? && self.reason(id, &notes, (true, false))?.is_some())
+        Ok(self.covers(id, &notes)? && self.reason(id, &notes, true, false)?.is_some())
     }
 
     /// `None` if the message is not meant for the user.
-    fn reason(&self, id: Timestamp, notes: &[Note], (is_named, is_pending): (bool, bool)) -> Result<Option<Reason>> {
+    fn reason(&self, id: Timestamp, notes: &[Note], is_named: bool, is_pending: bool) -> Result<Option<Reason>> {
         let Self { store, user, channel, choice, .. } = self;
         let thread = notes::thread(notes);
         let follow = thread.map(|(thread, _)| follows::of(store, user, thread)).transpose()?.unwrap_or_default();

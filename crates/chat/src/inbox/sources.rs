@@ -138,7 +138,7 @@ fn newest_call(store: &Overlay<'_>, channel: &ChannelName) -> Result<Option<Time
     if channel.is_direct() {
         return threads::recall_newest(store, channel); // The user's list needs this fact anyway.
     }
-    memo::recall(store.memo(), (Fact::NewestCall, channel), || newest_in(store, keys::for_all(channel)))
+    memo::recall(store.memo(), Fact::NewestCall, channel, || newest_in(store, keys::for_all(channel)))
 }
 
 /// No later message of the conversation can be new. `None` if no message at all can be.
@@ -158,7 +158,7 @@ pub(super) fn readable(store: &Overlay<'_>, user: &UserName, id: Timestamp) -> R
 
 impl Collector<'_> {
     fn newest_own(&self, fact: Fact, list: fn(&UserName) -> keys::List) -> Result<Option<Timestamp>> {
-        memo::recall(self.store.memo(), (fact, self.user), || newest_in(self.store, list(self.user)))
+        memo::recall(self.store.memo(), fact, self.user, || newest_in(self.store, list(self.user)))
     }
 
     fn candidate(&mut self, candidate: &Candidate, choice: Option<Choice>) -> Result<()> {
@@ -169,7 +169,7 @@ impl Collector<'_> {
         // A mention before the position can be new only in a watched thread, or if it is pending.
         let has_mentions = if *may_watch { mentioned.newest.is_some() } else { candidate.has_later_mention() };
         let mut standing =
-            Standing::with(store, user, channel.clone(), (read.unwrap_or_default(), choice.unwrap_or_default()))?;
+            Standing::with(store, user, channel.clone(), read.unwrap_or_default(), choice.unwrap_or_default())?;
         let is_hidden = match standing.joined_at {
             Some(_) => restrictions::is_deleted(store, channel)?,
             None => !conversations::may_see(store, channel, user)?,
@@ -181,7 +181,7 @@ impl Collector<'_> {
         standing.newest_marked = self.newest_marked()?;
         let watched = if *may_watch { self.watched(channel)? } else { Some(Vec::new()) };
         let groups: &[Joined] = if has_mentions { &mentioned.groups } else { &[] };
-        self.conversation(&standing, watched.as_deref(), (has_mentions, groups))
+        self.conversation(&standing, watched.as_deref(), has_mentions, groups)
     }
 
     fn pending(&mut self) -> Result<()> {
@@ -224,7 +224,8 @@ impl Collector<'_> {
         &mut self,
         standing: &Standing<'_>,
         watched: Option<&[Watched]>,
-        (has_mentions, groups): (bool, &[Joined]),
+        has_mentions: bool,
+        groups: &[Joined],
     ) -> Result<()> {
         let (user, Standing { channel, read, choice, .. }) = (self.user, standing);
         // A mention in a hidden reply can lie before the conversation's position. Its thread is then watched.

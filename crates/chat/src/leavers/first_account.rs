@@ -16,7 +16,7 @@ use crate::types::names::{ChannelName, UserName};
 use crate::types::refusal::Refusal;
 use serde::{Deserialize, Serialize};
 
-/// Frees the handle. `DisableUser` comes first, because it ends the tokens and the role. The audit trail stays as it is.
+/// Frees the handle. `DisableUser` comes first, because it ends the tokens and the role. The audit log stays as it is.
 ///
 /// Refused if the account was used, or has attributes, a listing in a directory or a private conversation.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

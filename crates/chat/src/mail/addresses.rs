@@ -207,7 +207,7 @@ impl Operation for ChangeEmail {
         match &*self.change {
             EmailChange::Request(address, nonce) => {
                 attributes::set(context, &self.user, [AccountAttribute::NewEmail(Some(address.clone()))])?;
-                links::queue(context, &self.user, LinkKind::Confirmation, (address, nonce))?;
+                links::queue(context, &self.user, LinkKind::Confirmation, address, nonce)?;
                 return Ok(context.done());
             }
             EmailChange::Confirm(address) => {

@@ -97,7 +97,8 @@ pub(super) fn queue(
     context: &mut Context<'_, '_, '_>,
     user: &UserName,
     kind: LinkKind,
-    (address, nonce): (&EmailAddress, &Nonce),
+    address: &EmailAddress,
+    nonce: &Nonce,
 ) -> Result<()> {
     if kind == LinkKind::Invitation && attributes::of(context.store, user)?.spoken().is_none() {
         let of_admin = attributes::of(context.store, context.user)?.spoken().cloned();
@@ -194,7 +195,7 @@ impl Operation for MailInvitation {
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let address = self.address(context.store)?;
-        queue(context, &self.user, LinkKind::Invitation, (&address, &self.nonce))?;
+        queue(context, &self.user, LinkKind::Invitation, &address, &self.nonce)?;
         Ok(context.done())
     }
 }
@@ -246,7 +247,7 @@ impl Operation for RequestReset {
         end_reset(context.store, &user)?;
         accounts::put_token(context.store, *link, &Token::new(user.clone(), TokenId(context.at), TokenKind::Link));
         context.store.put(reset_key(&user), encode(&context.at));
-        queue(context, &user, LinkKind::Reset, (&address, nonce))?;
+        queue(context, &user, LinkKind::Reset, &address, nonce)?;
         audit::add(context, AccountChange::ResetRequested { user })?;
         Ok(context.done())
     }

@@ -84,6 +84,6 @@ impl Read for ReadDeletedRun {
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<DeletedRun, Failure> {
         channels::require_visible(store, reader, &self.channel)?;
         let name = format!("{}\0{self:?}", self.channel);
-        Ok(DeletedRun { last: memo::recall(store.memo(), (Fact::DeletedRun, name.as_str()), || self.last(store))? })
+        Ok(DeletedRun { last: memo::recall(store.memo(), Fact::DeletedRun, name.as_str(), || self.last(store))? })
     }
 }

@@ -160,7 +160,7 @@ fn relocate_note(
             store.rename(keys::reply(from.0, *former, from.1), keys::reply(channel, first, id))?;
             if !is_shown {
                 threads::forget(store, from.0, from.1)?;
-                threads::hide(store, channel, (id, Some(Timestamp(id.0 - 1))))?;
+                threads::hide(store, channel, id, Some(Timestamp(id.0 - 1)))?;
             }
             return Ok(Some(Note::Thread { first, is_shown: *is_shown }));
         }

@@ -149,7 +149,7 @@ pub(super) fn follow_app(app: &ChangeApp, context: &mut Context<'_, '_, '_>) -> 
         later::remove_all(context.store, bot)?;
     } else if matches!(*app.change, AppChange::Add { .. }) && reach::of(context.store, bot)? == Reach::Invited {
         // A removed app of this name may have been limited.
-        guests::set_reach(context, bot, (Reach::Team, None))?;
+        guests::set_reach(context, bot, Reach::Team, None)?;
     }
     Ok(())
 }

@@ -82,7 +82,7 @@ impl PersonChange {
                 let is_blocked = match known {
                     Some(known) => known.is_blocked,
                     None => {
-                        adopt(context, source, &user, (person, *is_guest))?;
+                        adopt(context, source, &user, person, *is_guest)?;
                         take_block(context.store, blocked_key(source, &person.id), &user)?
                     }
                 };
@@ -142,7 +142,8 @@ fn adopt(
     context: &mut Context<'_, '_, '_>,
     source: Source,
     user: &UserName,
-    (person, is_guest): (&Person, bool),
+    person: &Person,
+    is_guest: bool,
 ) -> Result<(), Failure> {
     if let Some(mut account) = accounts::find(context.store, user)? {
         account.password.take_if(|_| source == Source::Ldap);
@@ -157,11 +158,7 @@ fn adopt(
     account.is_disabled = !person.is_active;
     accounts::put(context.store, user, &account);
     audit::add_and_emit(context, AccountChange::Added { user: user.clone(), is_admin: false })?;
-    if is_guest {
-        guests::set_reach(context, user, (Reach::Guest, None)).map(drop)
-    } else {
-        team::welcome(context, user)
-    }
+    if is_guest { guests::set_reach(context, user, Reach::Guest, None).map(drop) } else { team::welcome(context, user) }
 }
 
 /// Only the first `PEOPLE_STEP_MAX` changes count. A refusal of the first one refuses all, and a later one is skipped.

@@ -103,7 +103,7 @@ impl Read for ReadListingPage {
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<ListingPage, Failure> {
         let name = format!("{LISTINGS}\0{}", self.source.name());
-        let (users, total, active) = memo::recall(store.memo(), (Fact::Listed, name.as_str()), || {
+        let (users, total, active) = memo::recall(store.memo(), Fact::Listed, name.as_str(), || {
             let (mut users, mut total, mut active) = (TextRows::<1>::default(), 0, 0);
             store.kv().scan(Table::Store, &listings_after(None), Direction::Forward, &mut |key, value| {
                 let Listing { user, source, person, .. } = decode(key, value)?;
@@ -150,7 +150,7 @@ impl Read for ReadListingsWithAddress {
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
-        let rows: TextRows<2> = memo::recall(store.memo(), (Fact::ListedAddresses, LISTINGS), || {
+        let rows: TextRows<2> = memo::recall(store.memo(), Fact::ListedAddresses, LISTINGS, || {
             let mut rows = TextRows::default();
             store.kv().scan(Table::Store, &listings_after(None), Direction::Forward, &mut |key, value| {
                 let Listing { user, person, .. } = decode(key, value)?;

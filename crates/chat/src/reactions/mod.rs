@@ -98,7 +98,9 @@ pub(crate) struct Update {
 pub(crate) fn set(
     store: &mut Overlay<'_>,
     message: MessageKey<'_>,
-    (user, name, on): (&UserName, &Emoji, bool),
+    user: &UserName,
+    name: &Emoji,
+    on: bool,
 ) -> Result<Option<Update>> {
     let mut all = stored(store, message)?;
     let mut users = user_list(message).users(store, &UserBitmap::default())?;

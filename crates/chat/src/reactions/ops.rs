@@ -74,7 +74,7 @@ impl Operation for React {
         let has_quotas = !context.replays(OldRule::NoUserQuotas);
         let MessageToChange { block, mut notes, .. } = self.check(context.store, context.user, has_quotas)?;
         let Self { id, ref name, on, .. } = *self;
-        let update = reactions::set(context.store, (&block.channel, id), (context.user, name, on))?;
+        let update = reactions::set(context.store, (&block.channel, id), context.user, name, on)?;
         let Update { is_changed, has_any } = update.ok_or(Refusal::TooManyReactions(id))?;
         if is_changed {
             notes.retain(|note| *note != Note::HasReactions);

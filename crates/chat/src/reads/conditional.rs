@@ -156,7 +156,7 @@ impl Read for ReadPageUnlessKnown {
 
         let loaded = Cell::new(None);
         let name = format!("{channel}\0{}", encode(&self.query).escape_ascii());
-        let common_hash = memo::recall(store.memo(), (self.query.fact(), name.as_str()), || {
+        let common_hash = memo::recall(store.memo(), self.query.fact(), name.as_str(), || {
             let page = self.query.read(store, reader)?;
             let hash = (!depends_on_reader(&page)).then(|| PageHash::of(&page));
             loaded.set(Some(page));

@@ -78,8 +78,9 @@ pub(crate) fn find(store: &Overlay<'_>, reader: Reader<'_>, period: Period, quer
             let spans = match &mut known_spans {
                 Some(spans) => spans,
                 unknown @ None => {
-                    let fact = (Fact::PostingSpans, &channel.name);
-                    unknown.insert(memo::recall(store.memo(), fact, || spans(store, &channel.name))?)
+                    unknown.insert(memo::recall(store.memo(), Fact::PostingSpans, &channel.name, || {
+                        spans(store, &channel.name)
+                    })?)
                 }
             };
             rest = skip_early(spans, period, skip_late(store, &channel.name, spans, period, rest)?);

@@ -39,7 +39,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
 pub(crate) fn of(store: &Overlay<'_>, user: &UserName) -> Result<Reach> {
-    memo::recall(store.memo(), (Fact::Reach, user), || Ok(store.read(&keys::reach(user))?.unwrap_or_default()))
+    memo::recall(store.memo(), Fact::Reach, user, || Ok(store.read(&keys::reach(user))?.unwrap_or_default()))
 }
 
 pub(crate) fn is_guest(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
@@ -48,7 +48,7 @@ pub(crate) fn is_guest(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
 
 /// All guests, also the disabled ones.
 pub(crate) fn guests(store: &Overlay<'_>) -> Result<Vec<UserName>> {
-    memo::recall(store.memo(), (Fact::Guests, stamps::GUESTS), || {
+    memo::recall(store.memo(), Fact::Guests, stamps::GUESTS, || {
         let mut guests = Vec::new();
         for (key, value) in store.pairs(&keys::all_reaches())? {
             if decode::<Reach>(&key, &value)? == Reach::Guest {
@@ -212,7 +212,7 @@ pub(crate) fn undeleted_conversations(store: &Overlay<'_>, user: &UserName) -> R
 
 /// The conversations in a user's list, by key. A deleted channel stays in it until it is erased.
 pub(crate) fn conversations(store: &Overlay<'_>, user: &UserName) -> Result<Vec<ChannelName>> {
-    memo::recall(store.memo(), (Fact::Joined, user), || {
+    memo::recall(store.memo(), Fact::Joined, user, || {
         store.pairs(&keys::all_joined(user))?.keys().map(|key| keys::name_of(key, 2, ChannelName::new)).collect()
     })
 }

@@ -135,7 +135,7 @@ pub(crate) fn of(store: &Overlay<'_>, channel: &ChannelName) -> Result<Restricti
     if channel.is_direct() || *channel == *ACCOUNTS {
         return Ok(Restriction::default());
     }
-    memo::recall(store.memo(), (Fact::Restriction, channel), || Ok(store.read(&key(channel))?.unwrap_or_default()))
+    memo::recall(store.memo(), Fact::Restriction, channel, || Ok(store.read(&key(channel))?.unwrap_or_default()))
 }
 
 /// Whether only members see this conversation.

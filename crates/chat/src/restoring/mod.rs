@@ -3,7 +3,7 @@
 //! Each family of keys declares which of the two it is (`table/family.rs`). A restore takes the content from the backup,
 //! and replaces the families of access with those of an [`AccessRecord`] of newer data. Two things need more than that
 //! copy, because content depends on them: the members of channels (`channels.rs`), and accounts on which the two states
-//! disagree (`accounts.rs`). `docs/run/backup.md` states the rule for operators.
+//! disagree (`accounts.rs`). `docs/operate/backup.md` states the rule for operators.
 //!
 //! The changes are no operation. They go straight into the store of a new cluster, before it has a second replica.
 

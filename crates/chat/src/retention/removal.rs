@@ -60,7 +60,7 @@ impl<'c> Removal<'c> {
             if let Some((author, notes)) = loss.first
                 && threads::newest_reply(store, thread)?.is_some()
             {
-                expired::leave_placeholder(store, thread, (&author, notes), now)?;
+                expired::leave_placeholder(store, thread, &author, notes, now)?;
             }
             deleted::uncount(store, thread, loss.replies, loss.deleted_replies)?;
             messages::remove_unused_placeholder(store, thread)?;

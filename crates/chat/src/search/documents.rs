@@ -67,7 +67,7 @@ fn visit_record(
 pub fn after(kv: &dyn ReadKv, after: Timestamp, visit: Visit<'_>) -> Result<Option<Timestamp>> {
     let store = Overlay::new(kv);
     let ids = Period { before: None, after: Some(after) };
-    let (all, _) = blocks::blocks_within(kv, ids, (STEP, Direction::Forward))?;
+    let (all, _) = blocks::blocks_within(kv, ids, STEP, Direction::Forward)?;
     for (block_ref, _) in &all {
         let (key, block) = block_ref.read(&store)?;
         for record in blocks::records(&key, &block) {
@@ -88,7 +88,7 @@ pub fn one(kv: &dyn ReadKv, id: Timestamp, visit: Visit<'_>) -> Result<()> {
 /// The number of messages with ids above `after`, up to about `limit`, and the highest of their ids.
 pub fn count_after(kv: &dyn ReadKv, after: Timestamp, limit: usize) -> Result<(usize, Option<Timestamp>)> {
     let (all, count) =
-        blocks::blocks_within(kv, Period { before: None, after: Some(after) }, (limit, Direction::Reverse))?;
+        blocks::blocks_within(kv, Period { before: None, after: Some(after) }, limit, Direction::Reverse)?;
     Ok((count, all.into_iter().map(|(_, newest)| newest).max()))
 }
 

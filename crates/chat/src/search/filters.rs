@@ -82,11 +82,9 @@ impl<'m> Matcher<'m> {
                 (Term::Among(ids), _) => highest_first(ids.clone()),
                 (Term::HasStar, _) => {
                     let name = format!("{STARS}\0{}", channel.map_or("", ChannelName::as_str));
-                    self.first_ids((Fact::StarredIds, &name), &keys::all_starred(channel))?
+                    self.first_ids(Fact::StarredIds, &name, &keys::all_starred(channel))?
                 }
-                (Term::Saved, Some(user)) => {
-                    self.first_ids((Fact::SavedIds, user.as_str()), &marks::all_saved(user))?
-                }
+                (Term::Saved, Some(user)) => self.first_ids(Fact::SavedIds, user.as_str(), &marks::all_saved(user))?,
                 (Term::Saved | Term::ToMe, None) => Vec::new(),
                 _ => continue,
             };
@@ -98,8 +96,8 @@ impl<'m> Matcher<'m> {
     }
 
     /// Stops at one more than `LISTED_MAX`.
-    fn first_ids(&self, fact: (Fact, &str), range: &KeyRange) -> Result<Vec<Timestamp>> {
-        memo::recall(self.store.memo(), fact, || {
+    fn first_ids(&self, fact: Fact, name: &str, range: &KeyRange) -> Result<Vec<Timestamp>> {
+        memo::recall(self.store.memo(), fact, name, || {
             scan::take(self.store.kv(), range, (LISTED_MAX + 1, Direction::Forward), |key, _| keys::id_of(key))
                 .map(highest_first)
         })

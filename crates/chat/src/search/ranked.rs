@@ -257,7 +257,7 @@ impl<'b> Best<'b> {
 
 /// The channel of a message, and its time of posting. Neither changes until the message is removed.
 fn place_of(store: &Overlay<'_>, id: Timestamp) -> Result<Option<(ChannelName, Timestamp)>> {
-    memo::recall(store.memo(), (Fact::MessageLocation, format!("{REMOVALS}\0{}", id.0).as_str()), || {
+    memo::recall(store.memo(), Fact::MessageLocation, format!("{REMOVALS}\0{}", id.0).as_str(), || {
         let Some(block) = blocks::find_block(store, id)? else { return Ok(None) };
         let posted_at = notes::posted_at(id, &notes::of(store, &block.channel, id)?);
         Ok(Some((block.channel, posted_at)))

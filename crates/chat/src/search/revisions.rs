@@ -62,7 +62,7 @@ pub fn lose_all(kv: &dyn ReadKv, batch: &mut WriteBatch) -> Result<()> {
 pub fn record(kv: &dyn ReadKv, batch: &mut WriteBatch, last: Timestamp) -> Result<()> {
     let mut all = BTreeSet::new();
     for (_, key, value) in batch.writes.iter().filter(|(table, ..)| *table == Table::Store) {
-        all.extend(of_write(kv, (key, value.as_deref()), last)?);
+        all.extend(of_write(kv, key, value.as_deref(), last)?);
     }
     if !all.is_empty() {
         let mut number = next(kv)?;
@@ -76,7 +76,7 @@ pub fn record(kv: &dyn ReadKv, batch: &mut WriteBatch, last: Timestamp) -> Resul
 }
 
 /// `table/keys.rs` explains the letters.
-fn of_write(kv: &dyn ReadKv, (key, new): (&[u8], Option<&[u8]>), last: Timestamp) -> Result<Vec<Revision>> {
+fn of_write(kv: &dyn ReadKv, key: &[u8], new: Option<&[u8]>, last: Timestamp) -> Result<Vec<Revision>> {
     let old = || kv.get(Table::Store, key);
     Ok(match key.first() {
         Some(b'm' | b'o' | b'T') if keys::id_of(key)? > last => Vec::new(),

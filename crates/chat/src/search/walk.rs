@@ -193,7 +193,7 @@ impl<'w> Walk<'w> {
 
     fn step_in_all_channels(&mut self, before: Option<Timestamp>) -> Result<Step> {
         let ids = Period { before, after: self.after };
-        let (mut blocks, _) = blocks::blocks_within(self.store.kv(), ids, (STEP, Direction::Reverse))?;
+        let (mut blocks, _) = blocks::blocks_within(self.store.kv(), ids, STEP, Direction::Reverse)?;
         blocks.sort_unstable_by_key(|(_, newest)| Reverse(*newest));
         let mut step = Step { last: blocks.iter().map(|(block_ref, _)| block_ref.oldest).min(), ..Step::default() };
         let after = self.after;

@@ -95,7 +95,7 @@ pub struct ChangeFactor {
 }
 
 impl ChangeFactor {
-    /// The factor afterwards, and the entry for the audit trail.
+    /// The factor afterwards, and the entry for the audit log.
     fn changed(&self, store: &Overlay<'_>) -> Result<(Option<Factor>, Option<SignInAct>), Failure> {
         accounts::require_active(store, &self.user)?;
         let Some(mut factor) = find(store, &self.user)? else {

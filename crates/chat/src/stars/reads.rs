@@ -69,7 +69,7 @@ impl Read for ReadStarsOf {
 /// No index lists them, so this costs two seeks for each channel in which anybody has a star. The memo keeps the result.
 /// Each comes with the newest message that the user has starred there, and the newest of these comes first.
 fn channels_with_stars_of(store: &Overlay<'_>, user: &UserName) -> Result<Vec<(Timestamp, ChannelName)>> {
-    memo::recall(store.memo(), (Fact::StarredIn, user), || {
+    memo::recall(store.memo(), Fact::StarredIn, user, || {
         let (mut found, mut rest) = (Vec::new(), keys::user_stars(None));
         let all = Page { limit: 1, before: None, after: None, ascending: false };
         let channel_of = |key: &[u8], _: &[u8]| keys::channel_of_user_star(key);

@@ -84,7 +84,7 @@ fn describe(store: &Overlay<'_>, account: &Account) -> Result<Option<SuspendedAc
 
 /// The accounts that can need a decision. A suspended one is disabled, and the directory confirms its own unused ones.
 fn unsettled(store: &Overlay<'_>) -> Result<Vec<UserName>> {
-    memo::recall_with(store.memo(), (Fact::UnsettledAccounts, PEOPLE), &[LISTINGS], || {
+    memo::recall_with(store.memo(), Fact::UnsettledAccounts, PEOPLE, &[LISTINGS], || {
         let mut users = Vec::new();
         for (key, value) in store.pairs(&keys::accounts(None))? {
             let account = decode::<Record>(&key, &value)?.named(keys::name_of(&key, 0, UserName::new)?);

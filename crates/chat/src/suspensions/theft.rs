@@ -86,7 +86,7 @@ fn limit_again(context: &mut Context<'_, '_, '_>, user: &UserName, since: Timest
         return Ok(());
     }
     if attributes::is_bot(context.store, user)? {
-        return guests::set_reach(context, user, (Reach::Invited, None)).map(drop);
+        return guests::set_reach(context, user, Reach::Invited, None).map(drop);
     }
     guests::demote(context, user, |store, channel| {
         Ok(memberships::joined_at(store, channel, user)?.is_some_and(|joined_at| joined_at < since))

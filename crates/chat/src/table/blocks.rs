@@ -257,6 +257,11 @@ pub(crate) fn remove_block(store: &mut Overlay<'_>, block_ref: &BlockRef) -> Res
     });
     let removed = removed.collect::<Result<Vec<_>>>()?;
     remove(store, &Vec::from_iter(removed.iter().rev().map(|(id, _)| *id)))?;
+
+    // The callers repeat this until no block is left.
+    if store.get(&key)?.is_some() {
+        return Err(damaged(&key, "the index of no entry lists this block"));
+    }
     Ok(removed)
 }
 
@@ -268,7 +273,7 @@ pub(crate) fn remove(store: &mut Overlay<'_>, mut ids: &[Timestamp]) -> Result<(
     {
         let newest = keys::newest_of_entry(&entry)?;
         let (own, later) = ids.split_at(ids.partition_point(|id| *id <= newest));
-        remove_from_entry(store, (entry, newest), |id| own.binary_search(&id).is_ok())?;
+        remove_from_entry(store, entry, newest, |id| own.binary_search(&id).is_ok())?;
         ids = later;
     }
     Ok(())
@@ -276,7 +281,8 @@ pub(crate) fn remove(store: &mut Overlay<'_>, mut ids: &[Timestamp]) -> Result<(
 
 fn remove_from_entry(
     store: &mut Overlay<'_>,
-    (entry, newest): (Vec<u8>, Timestamp),
+    entry: Vec<u8>,
+    newest: Timestamp,
     is_removed: impl Fn(Timestamp) -> bool,
 ) -> Result<()> {
     let Some(value) = store.get(&entry)? else { return Ok(()) };
@@ -385,7 +391,8 @@ fn split(store: &mut Overlay<'_>, block_ref: &BlockRef, id: Timestamp) -> Result
 pub(crate) fn blocks_within(
     kv: &dyn ReadKv,
     Period { before, after }: Period,
-    (messages, direction): (usize, Direction),
+    messages: usize,
+    direction: Direction,
 ) -> Result<(Vec<(BlockRef, Timestamp)>, usize)> {
     let mut found = Vec::new();
     let mut scanned = 0;
@@ -667,7 +674,7 @@ pub(crate) fn walk(kv: &dyn ReadKv, channel: &ChannelName, page: &Page, visit: V
     loop {
         let next = scan::take(kv, &segments, (at_once, keys::direction(page)), |key, _| keys::id_of(key))?;
         for segment in &next {
-            if walk_segment(kv, (*segment, channel), page, visit)?.is_break() {
+            if walk_segment(kv, *segment, channel, page, visit)?.is_break() {
                 return Ok(());
             }
         }
@@ -685,7 +692,8 @@ pub(crate) fn walk(kv: &dyn ReadKv, channel: &ChannelName, page: &Page, visit: V
 /// Like `walk`, for one segment. Returns `Break` if no further segment is needed.
 fn walk_segment(
     kv: &dyn ReadKv,
-    (segment, channel): (Timestamp, &ChannelName),
+    segment: Timestamp,
+    channel: &ChannelName,
     page: &Page,
     visit: Visitor<'_>,
 ) -> Result<ControlFlow<()>> {

@@ -18,7 +18,7 @@
 //! | `C` `-`, channel | the same for a private conversation |
 //! | `h` channel, id | nothing: the channel has or had messages in the segment that begins with this id |
 //! | `i` id | the segment and blocks of the messages of one log entry, under the newest id |
-//! | `j` number | an entry of the audit trail; the number of the newest one is under `j` alone |
+//! | `j` number | an entry of the audit log; the number of the newest one is under `j` alone |
 //! | `l` channel | nothing: the channel is deleted, or was removed by an undo or before cluster version 10 |
 //! | `m` segment, channel, id | a block of messages, without stars, under the oldest id |
 //! | `o` channel, id | notes about the message: `types/notes.rs` |
@@ -66,7 +66,7 @@
 //! | `K` id | the thumbnail of a file |
 //! | `S` `file-text`, id | the beginning of a text file, for the search |
 //! | `U` id | nothing: no message has this file yet |
-//! | `O` | the number of the oldest entry of the audit trail, once cluster version 10 has kept one for its age |
+//! | `O` | the number of the oldest entry of the audit log, once cluster version 10 has kept one for its age |
 //! | `Q` channel, id | the users whom the message mentions, so that retention finds their records |
 //! | `V` admin, user | the id of the last password link that this admin made for this user |
 //! | `X` user | the ids and sizes of the user's unattached files (`uploads.rs`) |
@@ -550,7 +550,7 @@ pub const LAST_OF_VERSION_9: &[u8] = b"gt";
 pub const LAST_OF_VERSION_11: &[u8] = b"gu";
 /// Present if the cluster is closed.
 pub(crate) const CLOSED: &[u8] = Family::HasAccounts.prefix();
-/// The number of the newest entry of the audit trail.
+/// The number of the newest entry of the audit log.
 pub(crate) const LAST_AUDIT_NUMBER: &[u8] = Family::Audit.prefix();
 /// The number of its oldest entry.
 pub(crate) const FIRST_AUDIT_NUMBER: &[u8] = Family::FirstAuditNumber.prefix();
@@ -710,7 +710,7 @@ pub(crate) fn audit(number: u64) -> Vec<u8> {
     compose(Family::Audit, &[], Some(number))
 }
 
-/// The entries of the audit trail before this one.
+/// The entries of the audit log before this one.
 pub(crate) fn audits(before: Option<u64>) -> KeyRange {
     KeyRange { from: audit(0), to: Some(before.map_or_else(|| vec![b'j' + 1], audit)) }
 }

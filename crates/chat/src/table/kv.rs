@@ -18,7 +18,10 @@ pub type Result<T, E = TableError> = std::result::Result<T, E>;
 /// A fatal storage error. The process exits, and reads the disk again at its next start.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TableError {
-    /// No space, a device error or a failed flush. After the cause is fixed, the node can restart with its data.
+    /// After space is freed, the node can restart with its data.
+    #[error("the storage engine failed: {0}")]
+    DiskFull(String),
+    /// A device error or a failed flush. After the cause is fixed, the node can restart with its data.
     #[error("the storage engine failed: {0}")]
     Engine(String),
     /// The data is corrupt, so the directory is unusable ([`TableError::remedy`]).
@@ -27,10 +30,15 @@ pub enum TableError {
 }
 
 impl TableError {
+    /// A failure of the disk or the file system. `text` describes it.
+    pub fn of_io(kind: std::io::ErrorKind, text: String) -> Self {
+        if kind == std::io::ErrorKind::StorageFull { Self::DiskFull(text) } else { Self::Engine(text) }
+    }
+
     /// Advice for the operator, to append to the error text. Empty if that text is enough.
     pub fn remedy(&self) -> &'static str {
         match self {
-            Self::Engine(_) => "",
+            Self::DiskFull(_) | Self::Engine(_) => "",
             Self::Damaged { .. } => {
                 "; while another data node serves, put this data directory aside and start with an empty one: it joins, and \
                  copies everything"

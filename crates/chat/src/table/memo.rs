@@ -266,16 +266,18 @@ fn encoded(value: &impl Serialize) -> Box<[u8]> {
 /// The result of `read`, which must use only the keys of this fact's part.
 pub(crate) fn recall<T: Serialize + DeserializeOwned, E>(
     memo: Option<&Memo>,
-    (fact, name): (Fact, &(impl Name + ?Sized)),
+    fact: Fact,
+    name: &(impl Name + ?Sized),
     read: impl Fn() -> Result<T, E>,
 ) -> Result<T, E> {
-    recall_with(memo, (fact, name.text()), &[], read)
+    recall_with(memo, fact, name.text(), &[], read)
 }
 
 /// Like `recall`, for a fact that also depends on the same part of other names.
 pub(crate) fn recall_with<T: Serialize + DeserializeOwned, E>(
     memo: Option<&Memo>,
-    (fact, name): (Fact, &str),
+    fact: Fact,
+    name: &str,
     others: &[&str],
     read: impl Fn() -> Result<T, E>,
 ) -> Result<T, E> {
@@ -303,7 +305,7 @@ mod tests {
         let mut was_known = |as_of| {
             memo.as_of = as_of;
             let was_known = memo.get::<u8>(Fact::Head, "ops", &[]).is_some();
-            assert_eq!(recall(Some(&memo), (Fact::Head, "ops"), || Ok::<u8, ()>(7)), Ok(7));
+            assert_eq!(recall(Some(&memo), Fact::Head, "ops", || Ok::<u8, ()>(7)), Ok(7));
             was_known
         };
 

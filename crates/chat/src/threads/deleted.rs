@@ -171,5 +171,5 @@ fn restore_first(
 
     let mut notes = vec![Note::Replies { count: 0, last_at: begun_at }];
     notes.extend((begun_at < first).then_some(Note::PostedAt(begun_at)));
-    expired::leave_placeholder(context.store, (channel, first), (&UserName::anonymous(), notes), context.at)
+    expired::leave_placeholder(context.store, (channel, first), &UserName::anonymous(), notes, context.at)
 }

@@ -25,7 +25,8 @@ pub(crate) fn placeholders(store: &Overlay<'_>, channel: &ChannelName) -> Result
 pub(crate) fn leave_placeholder(
     store: &mut Overlay<'_>,
     (channel, id): MessageKey<'_>,
-    (author, mut notes): (&UserName, Vec<Note>),
+    author: &UserName,
+    mut notes: Vec<Note>,
     now: Timestamp,
 ) -> Result<()> {
     notes.retain(|note| {

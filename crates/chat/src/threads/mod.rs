@@ -50,12 +50,13 @@ pub(crate) enum Visibility {
 pub(crate) fn join(
     store: &mut Overlay<'_>,
     (channel, first): MessageKey<'_>,
-    (id, posted_at): (Timestamp, Timestamp),
+    id: Timestamp,
+    posted_at: Timestamp,
     visibility: Visibility,
 ) -> Result<()> {
     store.put(keys::reply(channel, first, id), Vec::new());
     if let Visibility::Hidden { previous } = visibility {
-        hide(store, channel, (id, previous))?;
+        hide(store, channel, id, previous)?;
     }
     let mut notes = notes::of(store, channel, first)?;
     let known = notes.extract_if(.., |note| matches!(note, Note::Replies { .. })).next();
@@ -86,7 +87,8 @@ pub(crate) fn newest_reply(store: &Overlay<'_>, (channel, first): MessageKey<'_>
 pub(crate) fn hide(
     store: &mut Overlay<'_>,
     channel: &ChannelName,
-    (id, previous): (Timestamp, Option<Timestamp>),
+    id: Timestamp,
+    previous: Option<Timestamp>,
 ) -> Result<()> {
     let run = previous.map(|previous| store.read(&keys::hidden(channel, previous))).transpose()?.flatten();
     let oldest = run.unwrap_or(id);
@@ -130,7 +132,7 @@ pub(crate) fn newest_shown(store: &Overlay<'_>, channel: &ChannelName) -> Result
 
 /// Like `newest_shown`, for a read.
 pub(crate) fn recall_newest(store: &Overlay<'_>, channel: &ChannelName) -> Result<Option<Timestamp>> {
-    memo::recall(store.memo(), (Fact::NewestShown, channel), || newest_shown(store, channel))
+    memo::recall(store.memo(), Fact::NewestShown, channel, || newest_shown(store, channel))
 }
 
 /// Consecutive hidden replies, as far as a page has scanned them.

@@ -1,4 +1,4 @@
-//! The changes that the audit trail records. Gateways also get most of them as events.
+//! The changes that the audit log records. Gateways also get most of them as events.
 
 use crate::types::caller::TokenKind;
 use crate::types::ids::TokenId;

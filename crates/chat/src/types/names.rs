@@ -356,7 +356,7 @@ impl UserName {
         self.is_keyword() || *self == Self::webhook() || *self == Self::own_bot()
     }
 
-    /// These words have another meaning in the audit trail or after an `@`. Log entries depend on this list.
+    /// These words have another meaning in the audit log or after an `@`. Log entries depend on this list.
     pub(crate) fn is_keyword(&self) -> bool {
         ["operator", "anonymous", "channel", "here", "everyone"].contains(&self.as_str())
     }

@@ -78,7 +78,7 @@ pub enum RingWay {
     Api,
 }
 
-/// A change of on call, for the audit trail. Stored: add new variants at the end.
+/// A change of on call, for the audit log. Stored: add new variants at the end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum OnCallAct {
     TeamAdded,

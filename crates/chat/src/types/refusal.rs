@@ -90,7 +90,7 @@ pub enum Refusal {
          1,000 group conversations that you began; use an existing conversation, or ask this user to leave some"
     )]
     TooManyConversations(UserName),
-    #[error("the handle {0} stands for the command line in the audit trail; choose another handle")]
+    #[error("the handle {0} stands for the command line in the audit log; choose another handle")]
     HandleReserved(UserName),
     /// A gateway repeats the request with the key, so clients do not see this refusal.
     #[error("{name} is another name of the channel {key}; write {key}")]

@@ -41,7 +41,7 @@ pub(super) struct Head {
 impl Head {
     /// `None` if the conversation does not exist.
     pub(super) fn of(store: &Overlay<'_>, name: &ChannelName) -> Result<Option<Self>> {
-        memo::recall(store.memo(), (Fact::Head, name), || {
+        memo::recall(store.memo(), Fact::Head, name, || {
             let kv = store.kv();
             let Some(channel) = channels::find(store, name)? else { return Ok(None) };
             Ok(Some(Self {
@@ -61,7 +61,7 @@ impl Head {
     /// Like `threads::recall_newest`, usually without the scan for the segment.
     pub(super) fn newest_shown(&self, store: &Overlay<'_>) -> Result<Option<Timestamp>> {
         let name = &self.channel.name;
-        memo::recall(store.memo(), (Fact::NewestShown, name), || {
+        memo::recall(store.memo(), Fact::NewestShown, name, || {
             let Some(segment) = self.segment else { return Ok(None) };
             match blocks::newest_in_segment(store.kv(), segment, name)? {
                 Some(id) if !store.has(&keys::hidden(name, id))? => Ok(Some(id)),

@@ -80,10 +80,10 @@ fn move_position(
     };
 
     if !context.replays(OldRule::NoInbox) {
-        mentions::keep_old_replies(context.store, (reader, channel), (before, id))?;
+        mentions::keep_old_replies(context.store, reader, channel, (before, id))?;
     }
     if !context.replays(OldRule::NoGroups) && group_mentions::may_exist_after(context.store, channel, before)? {
-        group_mentions::follow_passed_replies(context.store, (reader, channel), (before, id))?;
+        group_mentions::follow_passed_replies(context.store, reader, channel, (before, id))?;
     }
 
     context.emit_by(reader, Change::ConversationRead { channel: channel.clone(), reader: reader.clone(), id });

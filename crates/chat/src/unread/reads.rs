@@ -76,7 +76,7 @@ fn count_mentions(store: &Overlay<'_>, user: &UserName, candidate: &Candidate) -
 
     let Candidate { channel, mentioned, read, .. } = candidate;
     let own = mentions::count_unread(store.kv(), user, channel, *read)?;
-    mentions::add_unread_of_groups(store, (user, channel), (mentioned.groups.as_slice(), *read), own)
+    mentions::add_unread_of_groups(store, user, channel, mentioned.groups.as_slice(), *read, own)
 }
 
 /// Sorts the unread conversations first, and then the one with the newest message.

@@ -55,7 +55,7 @@ pub async fn check(context: &Context<'_>, user: &UserName, typed: &str) -> Resul
     let login = listing(context, user).await?.map_or_else(|| user.to_string(), |listing| listing.person.login);
     let password = typed.to_owned();
     let ask = async move { ldap::sign_in(&service, &settings.server, &login, &password).await.map_err(failed) };
-    let (verdict, found) = context.api.passwords.check_remote((user, context.address), ask).await?;
+    let (verdict, found) = context.api.passwords.check_remote(user, context.address, ask).await?;
     if verdict == (Verdict::Wrong { begins_pauses: true }) {
         context.api.service.report_pause(user, context.address);
     }

@@ -111,7 +111,8 @@ impl Passwords {
     /// Like `check`, for a password that another server knows. `ask` gives `None` for a wrong one. Needs an actix thread.
     pub async fn check_remote<T: 'static>(
         &self,
-        (user, address): (&UserName, Option<IpAddr>),
+        user: &UserName,
+        address: Option<IpAddr>,
         ask: impl Future<Output = Result<Option<T>, ApiError>> + 'static,
     ) -> Result<(Verdict, Option<T>), ApiError> {
         let login = login_key(user, address);
@@ -122,7 +123,7 @@ impl Passwords {
             let _turn = passwords.remote_queues[queue_of(login.address)].acquire().await;
             passwords.refuse_during_pause(&login)?;
             let found = PanicBoundary::Request.around(pin!(ask)).await??;
-            Ok((passwords.count(&login, found.is_some(), ("an unknown user", address)), found))
+            Ok((passwords.count(&login, found.is_some(), "an unknown user", address), found))
         });
         task.await.map_err(|_| FAILED)?
     }
@@ -132,15 +133,15 @@ impl Passwords {
         let is_right = spellings(&attempt.typed).iter().any(|password| is_right(password, attempt.stored.as_ref()));
         // An unknown handle is left out of the log, because it may be a password.
         let user = if attempt.stored.is_some() { attempt.user.as_str() } else { "an unknown user" };
-        Ok(self.count(login, is_right, (user, attempt.address)))
+        Ok(self.count(login, is_right, user, attempt.address))
     }
 
-    fn count(&self, login: &LoginKey, is_right: bool, (user, address): (&str, Option<IpAddr>)) -> Verdict {
+    fn count(&self, login: &LoginKey, is_right: bool, user: &str, address: Option<IpAddr>) -> Verdict {
         if is_right {
             self.throttle().right(login, Instant::now());
             return Verdict::Right;
         }
-        // `docs/run/proxy.md` has a filter for this line.
+        // `docs/operate/reverse-proxy.md` has a filter for this line.
         let address = address.map_or_else(|| "an unknown address".to_owned(), |address| address.to_string());
         log::warn!("wrong password from {address} for {user}");
         Verdict::Wrong { begins_pauses: self.throttle().wrong(login, Instant::now()) }

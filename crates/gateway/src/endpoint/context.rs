@@ -86,7 +86,7 @@ impl<'a> Context<'a> {
         Ok(self.api.service.read_if_known(self.caller.attach_if_authenticated(read)?).await?)
     }
 
-    /// Fails unless the caller is an admin. Only admins may read the audit trail.
+    /// Fails unless the caller is an admin. Only admins may read the audit log.
     pub async fn require_admin(&self) -> Result<(), ApiError> {
         self.read(ReadAudit { limit: 1, before: None }).await.map(drop)
     }

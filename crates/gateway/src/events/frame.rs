@@ -13,7 +13,7 @@ use lockstep_chat::{ChannelName, Label, Note, Profile, thread_of};
 use lockstep_protocol::feed::{Change, FeedEvent, Subject};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::panic_boundaries::{self, PanicBoundary, Panicked};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::ops::Not;
 use std::sync::{Arc, OnceLock};
@@ -34,59 +34,59 @@ struct Encoded {
 }
 
 /// Every event has the first four fields. The others depend on its type.
-#[derive(Serialize, ToSchema)]
+#[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = Event)]
 pub struct EventJson<'a> {
     /// The position of the event, such as `3-1207-0`.
-    id: &'a str,
+    pub id: &'a str,
     /// Such as `message_posted`. Ignore the types that you do not know.
-    r#type: &'a str,
-    at: Instant,
+    pub r#type: &'a str,
+    pub at: Instant,
     /// The user who caused the event.
     #[schema(value_type = String)]
-    user: PlainStr<'a>,
+    pub user: PlainStr<'a>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    message: Option<MessageJson<'a>>,
-    #[serde(skip_serializing_if = "Not::not")]
-    channel_created: bool,
+    pub message: Option<MessageJson<'a>>,
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub channel_created: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
-    channel: Option<ChannelJson<'a>>,
+    pub channel: Option<ChannelJson<'a>>,
     /// The user who was added or removed.
     #[serde(skip_serializing_if = "Option::is_none")]
-    member: Option<&'a str>,
+    pub member: Option<&'a str>,
     /// The first handle of the group that changed.
     #[serde(skip_serializing_if = "Option::is_none")]
-    group: Option<&'a str>,
+    pub group: Option<&'a str>,
     /// The reaction that was added or removed.
     #[serde(skip_serializing_if = "Option::is_none")]
-    reaction: Option<&'a str>,
+    pub reaction: Option<&'a str>,
     /// The last message that the user has read.
     #[serde(skip_serializing_if = "Option::is_none")]
-    read: Option<Id>,
+    pub read: Option<Id>,
     /// The revision of `read`. Of two positions in one conversation, the one with the higher revision is the newer.
     #[serde(skip_serializing_if = "Option::is_none")]
-    read_revision: Option<Id>,
+    pub read_revision: Option<Id>,
     /// The thread that has left the channel: the id that its first message had there.
     #[serde(skip_serializing_if = "Option::is_none")]
-    moved_out: Option<Id>,
+    pub moved_out: Option<Id>,
     /// The thread that has arrived in the channel: the new id of its first message.
     #[serde(skip_serializing_if = "Option::is_none")]
-    moved_in: Option<Id>,
+    pub moved_in: Option<Id>,
     /// The user whose display name or attribute changed.
     #[serde(skip_serializing_if = "Option::is_none")]
-    account: Option<NameJson<'a>>,
+    pub account: Option<NameJson<'a>>,
     /// With `joined=true`: the message names the caller, or is in a thread that the caller follows or followed.
-    #[serde(skip_serializing_if = "Not::not")]
-    for_you: bool,
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub for_you: bool,
 }
 
-#[derive(Serialize, ToSchema)]
+#[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = ChangedAccount)]
-struct NameJson<'a> {
-    handle: &'a str,
-    display_name: Option<&'a str>,
+pub struct NameJson<'a> {
+    pub handle: &'a str,
+    pub display_name: Option<&'a str>,
     #[serde(flatten)]
-    attributes: AttributesJson,
+    pub attributes: AttributesJson,
 }
 
 impl Frame {

@@ -161,7 +161,7 @@ impl Events {
                 let checked = through.index.max(joined.as_of());
                 let scope = Scope::new(wanted, joined);
                 let follower = Follower::after(after.unwrap_or(through));
-                return Ok(Subscription::new(slot, (follower, checked), (caller, scope), updates, budget.claim(0)));
+                return Ok(Subscription::new(slot, follower, checked, caller, scope, updates, budget.claim(0)));
             }
             if !matches!(timeout_at(deadline, updates.changed()).await, Ok(Ok(()))) {
                 return Err(operation_error(OperationError::NotPrimary { view: ViewNumber(0), primary: None }));

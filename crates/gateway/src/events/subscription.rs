@@ -118,8 +118,10 @@ enum Blocked {
 impl Subscription {
     pub(super) fn new(
         slot: StreamSlot,
-        (follower, checked_through): (Follower, Index),
-        (caller, scope): (Caller<'static>, Scope),
+        follower: Follower,
+        checked_through: Index,
+        caller: Caller<'static>,
+        scope: Scope,
         updates: watch::Receiver<()>,
         claim: Claim,
     ) -> Self {

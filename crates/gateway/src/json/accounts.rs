@@ -45,58 +45,58 @@ impl From<Reach> for ReachJson {
 }
 
 /// Each attribute is left out unless it is set.
-#[derive(Debug, Default, Serialize, ToSchema)]
+#[derive(Debug, Default, Serialize, Deserialize, ToSchema)]
 #[schema(as = AccountAttributes)]
 pub struct AttributesJson {
     /// An account without a kind is a person's.
     #[serde(skip_serializing_if = "Option::is_none")]
-    kind: Option<KindJson>,
+    pub kind: Option<KindJson>,
     /// The path of the profile picture. A new picture has a new path.
     #[serde(skip_serializing_if = "Option::is_none")]
-    picture: Option<String>,
+    pub picture: Option<String>,
     /// A short text beside the name.
     #[serde(skip_serializing_if = "Option::is_none")]
-    status: Option<String>,
+    pub status: Option<String>,
     /// When the status ends. After that, both fields are left out.
     #[serde(skip_serializing_if = "Option::is_none")]
-    status_until: Option<Instant>,
+    pub status_until: Option<Instant>,
     /// A job title.
     #[serde(skip_serializing_if = "Option::is_none")]
-    title: Option<String>,
+    pub title: Option<String>,
     /// Such as `Europe/Berlin`.
     #[serde(skip_serializing_if = "Option::is_none")]
-    time_zone: Option<String>,
+    pub time_zone: Option<String>,
     /// An account without it reaches the whole team.
     #[serde(skip_serializing_if = "Option::is_none")]
-    reach: Option<ReachJson>,
+    pub reach: Option<ReachJson>,
     /// When the access of a guest ends, or has ended.
     #[serde(skip_serializing_if = "Option::is_none")]
-    ends_at: Option<Instant>,
+    pub ends_at: Option<Instant>,
     /// Only the user sees this field and the following ones. The time may have passed.
     #[serde(skip_serializing_if = "Option::is_none")]
-    paused_until: Option<Instant>,
+    pub paused_until: Option<Instant>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    quiet_hours: Option<QuietHoursJson>,
+    pub quiet_hours: Option<QuietHoursJson>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    quiet_days: Option<QuietDaysJson>,
+    pub quiet_days: Option<QuietDaysJson>,
     /// A message with one of these words counts like a mention.
     #[serde(skip_serializing_if = "Option::is_none")]
-    keywords: Option<Vec<String>>,
+    pub keywords: Option<Vec<String>>,
     /// The confirmed address.
     #[serde(skip_serializing_if = "Option::is_none")]
-    email: Option<String>,
+    pub email: Option<String>,
     /// The address that waits for its confirmation.
     #[serde(skip_serializing_if = "Option::is_none")]
-    new_email: Option<String>,
+    pub new_email: Option<String>,
     /// Whether missed messages are mailed. The default is true.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub missed_mail: Option<bool>,
     /// The language that the user has chosen, such as `de`.
     #[serde(skip_serializing_if = "Option::is_none")]
-    language: Option<String>,
+    pub language: Option<String>,
     /// The language of pushes and mails, if the user has chosen none.
     #[serde(skip_serializing_if = "Option::is_none")]
-    browser_language: Option<String>,
+    pub browser_language: Option<String>,
 }
 
 pub fn picture_path(id: PictureId) -> String {

@@ -2,14 +2,16 @@
 
 mod timeline;
 
-pub use timeline::AlertDetailsJson;
+pub use timeline::{AlertDetailsJson, AlertMoment, MomentType};
 
 use super::{Id, Instant};
 use lockstep_chat::{
     Alert, AlertActor, AlertOrigin, AlertState, RingWay, Severity, ShownMember, SilenceKind, SourceFormat, StepTarget,
 };
 use lockstep_protocol::ids::Timestamp;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
+use std::fmt;
 use std::ops::Not;
 use utoipa::ToSchema;
 
@@ -36,11 +38,27 @@ pub fn format_name(format: SourceFormat) -> &'static str {
     }
 }
 
-pub fn state_name(state: AlertState) -> &'static str {
-    match state {
-        AlertState::Firing => "firing",
-        AlertState::Acknowledged => "acknowledged",
-        AlertState::Resolved => "resolved",
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum AlertStateJson {
+    Firing,
+    Acknowledged,
+    Resolved,
+}
+
+impl From<AlertState> for AlertStateJson {
+    fn from(state: AlertState) -> Self {
+        match state {
+            AlertState::Firing => Self::Firing,
+            AlertState::Acknowledged => Self::Acknowledged,
+            AlertState::Resolved => Self::Resolved,
+        }
+    }
+}
+
+impl fmt::Display for AlertStateJson {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.serialize(f)
     }
 }
 
@@ -74,83 +92,93 @@ impl TargetFields {
 }
 
 /// Its texts come from its source. Show them as plain text.
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Alert)]
 pub struct AlertJson {
     /// Also the id of its message.
-    id: Id,
-    channel: String,
+    pub id: Id,
+    pub channel: String,
     /// The key of the on-call team's group.
-    team: String,
+    pub team: String,
     /// `firing`, `acknowledged` or `resolved`.
-    state: &'static str,
-    title: String,
-    text: String,
-    labels: Vec<AlertLabel>,
-    links: Vec<AlertLink>,
+    #[schema(value_type = String)]
+    pub state: AlertStateJson,
+    pub title: String,
+    pub text: String,
+    pub labels: Vec<AlertLabel>,
+    pub links: Vec<AlertLink>,
     /// The kind of its source, or `page` if a person has opened it.
-    origin: &'static str,
+    pub origin: Cow<'static, str>,
     /// The name of its source.
     #[serde(skip_serializing_if = "Option::is_none")]
-    source: Option<String>,
+    pub source: Option<String>,
     /// How often it has fired.
-    count: u32,
-    opened_at: Instant,
+    pub count: u32,
+    pub opened_at: Instant,
     /// The last time that it fired.
-    fired_at: Instant,
+    pub fired_at: Instant,
     /// Grows with each step, and when the rings stop.
-    turn: u32,
+    pub turn: u32,
     /// The people whom it rings now.
-    ringing: Vec<String>,
+    pub ringing: Vec<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    next_step: Option<NextStep>,
+    pub next_step: Option<NextStep>,
     /// Whether its policy has ended without an answer.
-    #[serde(skip_serializing_if = "Not::not")]
-    unanswered: bool,
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub unanswered: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
-    acknowledged: Option<AlertDeed>,
+    pub acknowledged: Option<AlertDeed>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    resolved: Option<AlertDeed>,
+    pub resolved: Option<AlertDeed>,
     /// Send it with an answer, which then leaves later news unanswered.
-    revision: Id,
+    pub revision: Id,
     /// The highest of its firing members: `info`, `low`, `warning`, `high` or `critical`. Without it, it counts as high.
     #[serde(skip_serializing_if = "Option::is_none")]
-    severity: Option<&'static str>,
+    pub severity: Option<Cow<'static, str>>,
     /// Whether it rings nobody, because its source rings only for high severities.
-    #[serde(skip_serializing_if = "Not::not")]
-    low: bool,
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub low: bool,
     /// The first 10 firing members of its group, the new ones first.
     #[serde(skip_serializing_if = "Option::is_none")]
-    members: Option<Vec<AlertMember>>,
+    pub members: Option<Vec<AlertMember>>,
     /// The number of all firing members.
     #[serde(skip_serializing_if = "Option::is_none")]
-    member_count: Option<u32>,
+    pub member_count: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    silence: Option<AlertSilence>,
+    pub silence: Option<AlertSilence>,
 }
 
-#[derive(Debug, Serialize, ToSchema)]
-struct AlertMember {
-    name: String,
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+pub struct AlertMember {
+    pub name: String,
     /// Whether it came after the opening, and no acknowledgement has covered it.
-    new: bool,
+    pub new: bool,
 }
 
 /// At its end, the policy starts again.
-#[derive(Debug, Serialize, ToSchema)]
-struct AlertSilence {
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+pub struct AlertSilence {
     /// `acknowledged`, `snoozed`, or `paused` for its source.
-    kind: &'static str,
-    until: Instant,
+    #[schema(value_type = String)]
+    pub kind: SilenceKindJson,
+    pub until: Instant,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum SilenceKindJson {
+    Acknowledged,
+    Snoozed,
+    Paused,
 }
 
 impl AlertSilence {
     fn of(alert: &Alert) -> Option<Self> {
         let silence = alert.silence?;
         let kind = match silence.kind {
-            SilenceKind::Acknowledged => "acknowledged",
-            SilenceKind::Snoozed => "snoozed",
-            SilenceKind::Paused => "paused",
+            SilenceKind::Acknowledged => SilenceKindJson::Acknowledged,
+            SilenceKind::Snoozed => SilenceKindJson::Snoozed,
+            SilenceKind::Paused => SilenceKindJson::Paused,
         };
         // An acknowledgement that has left news open ends at once.
         let acknowledged_at = alert.acknowledged.as_ref().map(|(_, at)| *at).unwrap_or_default();
@@ -158,48 +186,48 @@ impl AlertSilence {
     }
 }
 
-#[derive(Debug, Serialize, ToSchema)]
-struct AlertLabel {
-    name: String,
-    value: String,
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+pub struct AlertLabel {
+    pub name: String,
+    pub value: String,
 }
 
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct AlertLink {
     pub title: String,
     /// Always http or https.
     pub url: String,
 }
 
-#[derive(Debug, Serialize, ToSchema)]
-struct NextStep {
-    at: Instant,
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+pub struct NextStep {
+    pub at: Instant,
     /// `on_call`, `everybody`, `user`, `next` or `team`.
-    target: &'static str,
+    pub target: Cow<'static, str>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    user: Option<String>,
+    pub user: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    team: Option<String>,
+    pub team: Option<String>,
 }
 
-#[derive(Debug, Serialize, ToSchema)]
-struct AlertDeed {
-    at: Instant,
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+pub struct AlertDeed {
+    pub at: Instant,
     /// Left out if the source or a restore has acted.
     #[serde(skip_serializing_if = "Option::is_none")]
-    user: Option<String>,
+    pub user: Option<String>,
     /// `page`, `push`, `ntfy`, `pushover`, `mail`, `webhook` or `api`.
     #[serde(skip_serializing_if = "Option::is_none")]
-    way: Option<&'static str>,
+    pub way: Option<Cow<'static, str>>,
     /// Whether the restore of a backup has resolved the alert.
-    #[serde(skip_serializing_if = "Not::not")]
-    restore: bool,
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub restore: bool,
 }
 
 impl AlertDeed {
     fn of(actor: &AlertActor, at: Timestamp) -> Self {
         let (user, way) = match actor {
-            AlertActor::Person(user, way) => (Some(user.to_string()), Some(way_name(*way))),
+            AlertActor::Person(user, way) => (Some(user.to_string()), Some(way_name(*way).into())),
             AlertActor::Source | AlertActor::Restore => (None, None),
         };
         Self { at: Instant(at), user, way, restore: *actor == AlertActor::Restore }
@@ -221,12 +249,12 @@ impl From<&Alert> for AlertJson {
             id: Id(alert.id.0),
             channel: alert.channel.to_string(),
             team: alert.group.to_string(),
-            state: state_name(alert.state()),
+            state: alert.state().into(),
             title: card.title,
             text: card.summary,
             labels: card.labels.into_iter().map(|(name, value)| AlertLabel { name, value }).collect(),
             links: card.links.into_iter().map(|(title, url)| AlertLink { title, url }).collect(),
-            origin,
+            origin: origin.into(),
             source,
             count: alert.count,
             opened_at: Instant(alert.opened_at),
@@ -235,7 +263,7 @@ impl From<&Alert> for AlertJson {
             ringing: alert.ringing.iter().map(ToString::to_string).collect(),
             next_step: next_step.map(|(at, TargetFields { target, user, team })| NextStep {
                 at: Instant(at),
-                target,
+                target: target.into(),
                 user,
                 team,
             }),
@@ -243,7 +271,7 @@ impl From<&Alert> for AlertJson {
             acknowledged: alert.acknowledged.as_ref().map(|(actor, at)| AlertDeed::of(actor, *at)),
             resolved: alert.resolved.as_ref().map(|(actor, at)| AlertDeed::of(actor, *at)),
             revision: Id(alert.changed_at),
-            severity: alert.severity.map(severity_name),
+            severity: alert.severity.map(|severity| severity_name(severity).into()),
             low: alert.is_low,
             members: has_members.then(|| alert.members.iter().map(member).collect()),
             member_count: has_members.then_some(alert.member_count),

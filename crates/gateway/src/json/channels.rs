@@ -3,40 +3,40 @@
 use super::Instant;
 use lockstep_chat::{Channel, ChannelName, DescribedChannel, Details, Label, Purpose, Topic};
 use lockstep_parse::instants::DAY_US;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::ops::Not;
 use utoipa::ToSchema;
 
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Channel)]
 pub struct ChannelJson<'a> {
     /// The channel's key. A rename does not change it.
-    name: &'a str,
+    pub name: &'a str,
     /// The name to show, after a rename.
     #[serde(skip_serializing_if = "Option::is_none")]
-    current_name: Option<&'a str>,
-    created_at: Instant,
-    created_by: &'a str,
+    pub current_name: Option<&'a str>,
+    pub created_at: Instant,
+    pub created_by: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
-    title: Option<&'a str>,
+    pub title: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    topic: Option<&'a str>,
+    pub topic: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    purpose: Option<&'a str>,
+    pub purpose: Option<&'a str>,
     /// The channel was made private. A channel that began as a private one has a name that begins with `G` instead.
-    #[serde(skip_serializing_if = "Not::not")]
-    private: bool,
-    #[serde(skip_serializing_if = "Not::not")]
-    archived: bool,
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub private: bool,
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub archived: bool,
     /// Only admins and apps post.
-    #[serde(skip_serializing_if = "Not::not")]
-    read_only: bool,
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub read_only: bool,
     /// Present while the channel has bookmarks. It changes with them.
     #[serde(skip_serializing_if = "Option::is_none")]
-    bookmarked_at: Option<Instant>,
+    pub bookmarked_at: Option<Instant>,
     /// How long messages are kept, if not for ever.
     #[serde(skip_serializing_if = "Option::is_none")]
-    retention_days: Option<u64>,
+    pub retention_days: Option<u64>,
 }
 
 impl<'a> From<&'a DescribedChannel> for ChannelJson<'a> {

@@ -12,100 +12,101 @@ use lockstep_chat::{
 use lockstep_parse::json_guard::has_reserved_key;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::page::MessageRef;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
+use std::borrow::Cow;
 use std::ops::Not;
 use utoipa::ToSchema;
 
 /// The usual JSON overhead of a message, on top of its text.
 pub const MESSAGE_BYTES: usize = 256;
 
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Message)]
 pub struct MessageJson<'a> {
-    id: Id,
+    pub id: Id,
     #[schema(value_type = String)]
-    channel: PlainStr<'a>,
+    pub channel: PlainStr<'a>,
     /// The author's handle.
     #[schema(value_type = String)]
-    user: PlainStr<'a>,
+    pub user: PlainStr<'a>,
     /// Empty if the message is deleted.
     #[schema(value_type = String)]
-    text: PlainStr<'a>,
+    pub text: PlainStr<'a>,
     /// The true time, also if the id is ahead of it.
-    posted_at: Instant,
+    pub posted_at: Instant,
     /// Sorted by name. Events of private conversations leave it out.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Vec<String>>)]
-    starred_by: Option<&'a [UserName]>,
+    pub starred_by: Option<Cow<'a, [UserName]>>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    edited_at: Option<Instant>,
+    pub edited_at: Option<Instant>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    deleted_at: Option<Instant>,
+    pub deleted_at: Option<Instant>,
     /// The oldest first.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    reactions: Vec<ReactionJson<'a>>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub reactions: Vec<ReactionJson<'a>>,
     /// For a reply: the first message of its thread.
     #[serde(skip_serializing_if = "Option::is_none")]
-    thread: Option<Id>,
+    pub thread: Option<Id>,
     /// For a reply: whether the channel shows it, too.
-    #[serde(skip_serializing_if = "Not::not")]
-    broadcast: bool,
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub broadcast: bool,
     /// For the first message of a thread. Deleted replies count, too.
     #[serde(skip_serializing_if = "Option::is_none")]
-    reply_count: Option<u32>,
+    pub reply_count: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    last_reply_at: Option<Instant>,
+    pub last_reply_at: Option<Instant>,
     /// Beside `reply_count`: the replies that are not deleted.
     #[serde(skip_serializing_if = "Option::is_none")]
-    living_reply_count: Option<u32>,
+    pub living_reply_count: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    last_living_reply_at: Option<Instant>,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    files: Vec<FileJson<'a>>,
+    pub last_living_reply_at: Option<Instant>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub files: Vec<FileJson<'a>>,
     /// The JSON object that a program attached to the message.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Object>)]
-    extras: Option<&'a RawValue>,
+    pub extras: Option<Cow<'a, RawValue>>,
     /// The copy of the message that this one forwards.
     #[serde(skip_serializing_if = "Option::is_none")]
-    forwarded: Option<ForwardJson<'a>>,
+    pub forwarded: Option<ForwardJson<'a>>,
     /// Of its first link. It comes later than the message.
     #[serde(skip_serializing_if = "Option::is_none")]
-    preview: Option<PreviewJson<'a>>,
+    pub preview: Option<PreviewJson<'a>>,
     /// The call that the message has started.
     #[serde(skip_serializing_if = "Option::is_none")]
-    call: Option<CallJson<'a>>,
+    pub call: Option<CallJson<'a>>,
     /// The alert that the message shows.
     #[serde(skip_serializing_if = "Option::is_none")]
-    alert: Option<Box<AlertJson>>,
+    pub alert: Option<Box<AlertJson>>,
     /// The poll whose question is the text.
     #[serde(skip_serializing_if = "Option::is_none")]
-    poll: Option<PollJson<'a>>,
+    pub poll: Option<PollJson<'a>>,
     /// The name of the assistant that has written the message for its author.
     #[serde(skip_serializing_if = "Option::is_none")]
-    via: Option<&'a str>,
+    pub via: Option<&'a str>,
     /// The id that the message had before it moved to this channel.
     #[serde(skip_serializing_if = "Option::is_none")]
-    moved_from: Option<Id>,
+    pub moved_from: Option<Id>,
     /// For a message that is or was streamed.
     #[serde(skip_serializing_if = "Option::is_none")]
-    stream: Option<StreamJson<'a>>,
+    pub stream: Option<StreamJson<'a>>,
 }
 
-#[derive(Debug, Default, Serialize, ToSchema)]
+#[derive(Debug, Default, Serialize, Deserialize, ToSchema)]
 #[schema(as = Stream)]
-struct StreamJson<'a> {
+pub struct StreamJson<'a> {
     /// `growing`, `finished`, `stopped` or `abandoned`.
-    state: &'a str,
+    pub state: &'a str,
     /// While it grows: how many pieces it has.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pieces: Option<u32>,
+    pub pieces: Option<u32>,
     /// While it grows: what its author is doing.
     #[serde(skip_serializing_if = "Option::is_none")]
-    status: Option<&'a str>,
+    pub status: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    stopped_by: Option<&'a str>,
+    pub stopped_by: Option<&'a str>,
 }
 
 impl<'a> From<&'a Growing> for StreamJson<'a> {
@@ -126,17 +127,17 @@ impl<'a> From<&'a StreamEnd> for StreamJson<'a> {
     }
 }
 
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Forwarded)]
-struct ForwardJson<'a> {
-    id: Id,
+pub struct ForwardJson<'a> {
+    pub id: Id,
     /// Null for a private conversation, and for a channel that the caller cannot see.
-    channel: Option<&'a str>,
-    user: &'a str,
-    posted_at: Instant,
-    text: &'a str,
+    pub channel: Option<&'a str>,
+    pub user: &'a str,
+    pub posted_at: Instant,
+    pub text: &'a str,
     /// The files stay with the source.
-    file_count: u32,
+    pub file_count: u32,
 }
 
 impl<'a> From<&'a Forward> for ForwardJson<'a> {
@@ -153,25 +154,25 @@ impl<'a> From<&'a Forward> for ForwardJson<'a> {
 }
 
 /// Its texts come from another site. Show them as plain text.
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Preview)]
-struct PreviewJson<'a> {
-    url: &'a str,
+pub struct PreviewJson<'a> {
+    pub url: &'a str,
     /// The host that has answered.
-    site: &'a str,
-    title: &'a str,
+    pub site: &'a str,
+    pub title: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
-    description: Option<&'a str>,
+    pub description: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    picture: Option<PreviewPicture>,
+    pub picture: Option<PreviewPicture>,
 }
 
-#[derive(Debug, Serialize, ToSchema)]
-struct PreviewPicture {
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+pub struct PreviewPicture {
     /// On this server.
-    path: String,
-    width: u32,
-    height: u32,
+    pub path: String,
+    pub width: u32,
+    pub height: u32,
 }
 
 impl<'a> PreviewJson<'a> {
@@ -183,36 +184,36 @@ impl<'a> PreviewJson<'a> {
     }
 }
 
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Reaction)]
-struct ReactionJson<'a> {
-    name: &'a str,
-    count: u32,
+pub struct ReactionJson<'a> {
+    pub name: &'a str,
+    pub count: u32,
     /// The first 50 users, and fewer on a long page.
     #[schema(value_type = Vec<String>)]
-    users: &'a [UserName],
+    pub users: Cow<'a, [UserName]>,
 }
 
 impl<'a> From<&'a Reaction> for ReactionJson<'a> {
     fn from(Reaction { name, count, users }: &'a Reaction) -> Self {
-        Self { name: name.as_str(), count: *count, users }
+        Self { name: name.as_str(), count: *count, users: users.into() }
     }
 }
 
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Attachment)]
 pub struct FileJson<'a> {
-    id: Id,
-    name: &'a str,
+    pub id: Id,
+    pub name: &'a str,
     /// The media type.
-    r#type: &'a str,
+    pub r#type: &'a str,
     /// In bytes.
-    size: u32,
+    pub size: u32,
     /// For an image, in pixels.
     #[serde(skip_serializing_if = "Option::is_none")]
-    width: Option<u32>,
+    pub width: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    height: Option<u32>,
+    pub height: Option<u32>,
 }
 
 impl<'a> From<&'a File> for FileJson<'a> {
@@ -233,7 +234,7 @@ impl<'a> MessageJson<'a> {
             user: PlainStr(user),
             text: PlainStr(text),
             posted_at: Instant(id),
-            starred_by: Some(starred_by),
+            starred_by: Some(starred_by.into()),
             edited_at: None,
             deleted_at: None,
             reactions: Vec::new(),
@@ -269,7 +270,7 @@ impl<'a> MessageJson<'a> {
                 Note::Files(files) => json.files = files.iter().map(FileJson::from).collect(),
                 // Release 0.2.0 stored such extras. They would crash a client that is written in Rust.
                 Note::Extras(extras) if has_reserved_key(extras.as_str()) => {}
-                Note::Extras(extras) => json.extras = serde_json::from_str(extras.as_str()).ok(),
+                Note::Extras(extras) => json.extras = serde_json::from_str(extras.as_str()).ok().map(Cow::Borrowed),
                 Note::Forward(forward) => json.forwarded = Some(ForwardJson::from(&**forward)),
                 Note::Preview(preview) => json.preview = Some(PreviewJson::new(id, preview)),
                 Note::Call(call) => json.call = Some(CallJson::from(&**call)),
@@ -291,7 +292,7 @@ impl<'a> MessageJson<'a> {
 
     /// A message as events show it. Events of private conversations omit the stars.
     pub fn in_event(message: &'a Message, notes: &'a [Note]) -> Self {
-        let starred_by = (!message.channel.is_generated()).then_some(&message.starred_by[..]);
+        let starred_by = (!message.channel.is_generated()).then_some(Cow::Borrowed(&message.starred_by[..]));
         Self { starred_by, ..Self::of(message, notes) }
     }
 }

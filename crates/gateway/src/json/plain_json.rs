@@ -1,11 +1,12 @@
 //! Writes texts as JSON. Most need no escapes, and are copied at once instead of byte by byte.
 
-use serde::{Serialize, Serializer};
+use serde::{Deserialize, Serialize, Serializer};
 use serde_json::ser::{Formatter, Serializer as JsonSerializer};
 use std::io;
 
 /// A text for [`write()`]. Any other JSON serializer would write the text as an array of bytes.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Deserialize)]
+#[serde(transparent)]
 pub struct PlainStr<'a>(pub &'a str);
 
 impl Serialize for PlainStr<'_> {

@@ -1,7 +1,8 @@
 //! Times and ids in JSON.
 
 use lockstep_protocol::ids::Timestamp;
-use serde::{Serialize, Serializer};
+use serde::de::Error;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
 use utoipa::ToSchema;
 
@@ -24,6 +25,13 @@ impl Serialize for Instant {
     }
 }
 
+impl<'de> Deserialize<'de> for Instant {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let text = String::deserialize(deserializer)?;
+        lockstep_parse::instants::parse(&text).map(Self).ok_or_else(|| D::Error::custom("a time is not in RFC 3339"))
+    }
+}
+
 /// The id of a message, a file or a token, such as `1700000000.000123`. Ids sort as text in the order of creation.
 #[derive(Clone, Copy, Debug, ToSchema)]
 #[schema(value_type = String)]
@@ -32,5 +40,17 @@ pub struct Id(pub Timestamp);
 impl Serialize for Id {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_str(&self.0)
+    }
+}
+
+impl<'de> Deserialize<'de> for Id {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        Timestamp::parse(&String::deserialize(deserializer)?).map(Self).map_err(D::Error::custom)
+    }
+}
+
+impl fmt::Display for Id {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.fmt(f)
     }
 }

@@ -10,9 +10,11 @@ use lockstep_protocol::delay::NodeDelays;
 use lockstep_protocol::ids::{Address, NodeId, Timestamp, Voter};
 use lockstep_protocol::status::Role;
 use lockstep_protocol::view::machine_of;
+use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum State {
     Healthy,
     /// Writes wait for it.
@@ -23,20 +25,6 @@ pub enum State {
     Drained,
     /// At least one of its processes does not answer.
     Down,
-}
-
-impl State {
-    /// A stable name for programs.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Healthy => "healthy",
-            Self::Slow => "slow",
-            Self::SetAside => "set_aside",
-            Self::Joining => "joining",
-            Self::Drained => "drained",
-            Self::Down => "down",
-        }
-    }
 }
 
 #[derive(Debug, Default)]

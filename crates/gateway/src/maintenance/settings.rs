@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub const FILES: &str = "files";
 pub const MAIL: &str = "mail";
 pub const ALLOWED_HOSTS: &str = "allowed-hosts";
-/// More changes within one round of the admin notifications would lose their messages, but not their entries in the audit trail.
+/// More changes within one round of the admin notifications would lose their messages, but not their entries in the audit log.
 const CHANGES_KEPT: usize = 20;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

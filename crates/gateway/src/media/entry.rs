@@ -135,10 +135,11 @@ async fn admit(
     match timeout(ANSWER_TIMEOUT, ask).await.ok().flatten() {
         Some(Reply::Admitted(welcome)) => Ok(welcome),
         Some(Reply::Refused(refusal)) => Err(refusal.into()),
-        Some(Reply::FaultyOffer(fault)) => {
-            Err(Invalid::new("offer", format!("is refused: {fault}; send the SDP that docs/build/calls.md describes"))
-                .into())
-        }
+        Some(Reply::FaultyOffer(fault)) => Err(Invalid::new(
+            "offer",
+            format!("is refused: {fault}; send the SDP that docs/integrate/events.md describes"),
+        )
+        .into()),
         Some(Reply::Presence(_)) | None => Err(unavailable("the call's server does not answer")),
     }
 }

@@ -1,4 +1,4 @@
-//! The entries of the audit trail that a gateway reports, and the search in the trail.
+//! The entries of the audit log that a gateway reports, and the search in the trail.
 
 use crate::error::ServiceError;
 use crate::service::ClientService;
@@ -16,7 +16,7 @@ use std::time::{Duration, Instant};
 const PAUSE_REPORT_INTERVAL: Duration = Duration::from_secs(10);
 
 impl ClientService {
-    /// Adds an act to the audit trail.
+    /// Adds an act to the audit log.
     pub async fn record(&self, act: Act) -> Result<(), ServiceError> {
         self.write_as_operator(RecordAct { act: act.into() }).await.map(drop)
     }

@@ -61,7 +61,7 @@ impl ClientService {
         self.read_or_empty(By { caller: operator::caller(), read: ReadMemberWebhooks }).await
     }
 
-    /// Makes sure that the account exists, and is a bot's. The audit trail names `admin`.
+    /// Makes sure that the account exists, and is a bot's. The audit log names `admin`.
     pub async fn prepare_webhook_account(&self, admin: &Caller) -> Result<(), ApiError> {
         let user = UserName::webhook();
         let link = secrets::hash(&secrets::generate_token()?).into();

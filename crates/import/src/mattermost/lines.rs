@@ -67,8 +67,8 @@ impl Survey {
             "user" => self.user(parse(record(line.user)?)?, false)?,
             "bot" => self.user(parse(record(line.bot)?)?, true)?,
             "direct_channel" => self.direct_channel(number, parse(record(line.direct_channel)?)?, report)?,
-            "post" => self.thread((number, record(line.post)?), false, report)?,
-            "direct_post" => self.thread((number, record(line.direct_post)?), true, report)?,
+            "post" => self.thread(number, record(line.post)?, false, report)?,
+            "direct_post" => self.thread(number, record(line.direct_post)?, true, report)?,
             "emoji" => self.emoji.push(parse(record(line.emoji)?)?),
             "role" | "scheme" => {}
             unknown => count_unknown(unknown, report),
@@ -152,7 +152,7 @@ impl Survey {
         Ok(())
     }
 
-    fn thread(&mut self, (line, json): (u64, &str), is_direct: bool, report: &mut Report) -> Result<(), Problem> {
+    fn thread(&mut self, line: u64, json: &str, is_direct: bool, report: &mut Report) -> Result<(), Problem> {
         let first: Post = parse(json)?;
         if is_direct && lists_nobody(&first.channel_members) {
             let posts = usize::from(!first.is_notice()) + first.replies.len();
@@ -165,7 +165,7 @@ impl Survey {
         let index =
             if is_direct { self.among(&first.channel_members) } else { self.in_team(&first.team, &first.channel) };
         let begun = index.map_err(Problem::Damaged);
-        let begun = begun.and_then(|index| self.post((index, line), (&first, json), false, report).map(|()| index));
+        let begun = begun.and_then(|index| self.post(index, line, &first, json, false, report).map(|()| index));
         // `skip` counts the first post.
         let index = begun.inspect_err(|_| count_left_out(first.replies.len(), report))?;
 
@@ -178,7 +178,7 @@ impl Survey {
             }
 
             let reply = parse::<Post>(json).map_err(|cause| Problem::Damaged(format!("a reply: {cause}")));
-            match reply.and_then(|reply| self.post((index, line), (&reply, json), true, report)) {
+            match reply.and_then(|reply| self.post(index, line, &reply, json, true, report)) {
                 Ok(()) => {}
                 Err(Problem::Damaged(cause)) => {
                     report.lose(DAMAGED, &format!("line {line}: {cause}"));
@@ -192,8 +192,10 @@ impl Survey {
 
     fn post(
         &mut self,
-        (index, line): (usize, u64),
-        (post, json): (&Post, &str),
+        index: usize,
+        line: u64,
+        post: &Post,
+        json: &str,
         is_reply: bool,
         report: &mut Report,
     ) -> Result<(), Problem> {

@@ -270,7 +270,7 @@ impl Reader<'_> {
 
         let state = &mut self.export.state;
         let known = state.ids.users.get(PINS).cloned();
-        let user = known.or_else(|| state.add_stand_in((PINS, PINS), (WORKSPACE, "Pinned in Mattermost")))?;
+        let user = known.or_else(|| state.add_stand_in(PINS, PINS, (WORKSPACE, "Pinned in Mattermost")))?;
         self.pins.push((posted_at, user.clone()));
         Some(ImportedDetail::Stars(vec![user]))
     }

@@ -198,7 +198,7 @@ impl<'a> Reader<'a> {
             self.walk.state.report.leave_out("message without an author", place);
             return None;
         };
-        let mut with = self.details(record, (at, kind), place);
+        let mut with = self.details(record, at, kind, place);
         with.extend(content.1.map(ImportedDetail::Extras));
         with.extend((!files.is_empty()).then_some(ImportedDetail::Files(files)));
         Some(ImportedMessage { posted_at: at, user, text: content.0, with })
@@ -305,7 +305,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Thread, edit, reactions, deletion and stars.
-    fn details(&mut self, record: &Value, (at, kind): (Timestamp, &str), place: &str) -> Vec<ImportedDetail> {
+    fn details(&mut self, record: &Value, at: Timestamp, kind: &str, place: &str) -> Vec<ImportedDetail> {
         let mut with = Vec::new();
         if let Some(first) = instant(&record["thread_ts"]).filter(|first| *first != at) {
             with.push(ImportedDetail::Reply { first, is_shown: kind == "thread_broadcast" });

@@ -50,7 +50,7 @@ impl Walk {
         }
 
         // One bot can post under several names.
-        let user = self.state.add_stand_in((bot, &format!("bot {name}")), (name, name))?;
+        let user = self.state.add_stand_in(bot, &format!("bot {name}"), (name, name))?;
         self.bots.insert(name.to_owned(), user.clone());
         Some(user)
     }

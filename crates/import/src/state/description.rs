@@ -29,8 +29,8 @@ impl State {
     /// Both texts have our markup.
     pub(crate) fn describe(&mut self, topic: &str, purpose: &str, place: &str) -> (Option<Topic>, ImportedDescription) {
         let mut description = ImportedDescription::default();
-        let topic = self.fitted(("topic", TOPIC_CHARS_MAX), topic, &mut description, place);
-        let purpose = self.fitted(("purpose", PURPOSE_CHARS_MAX), purpose, &mut description, place);
+        let topic = self.fitted("topic", TOPIC_CHARS_MAX, topic, &mut description, place);
+        let purpose = self.fitted("purpose", PURPOSE_CHARS_MAX, purpose, &mut description, place);
 
         description.purpose = Purpose::new(&purpose).ok();
         (Topic::new(&topic).ok(), description)
@@ -39,7 +39,8 @@ impl State {
     /// A text that is too long loses its markup first, and then its end.
     fn fitted(
         &mut self,
-        (noun, chars_max): (&str, usize),
+        noun: &str,
+        chars_max: usize,
         text: &str,
         description: &mut ImportedDescription,
         place: &str,

@@ -308,7 +308,7 @@ impl State {
 
     /// Adds an author whom the export does not list, with a disabled account. The import may be writing already, so it cannot
     /// ask for a confirmation. Such an author therefore never gets an account that is in use.
-    pub(crate) fn add_stand_in(&mut self, (id, key): (&str, &str), (handle, name): (&str, &str)) -> Option<UserName> {
+    pub(crate) fn add_stand_in(&mut self, id: &str, key: &str, (handle, name): (&str, &str)) -> Option<UserName> {
         let source = self.source_of(key)?;
         let People { directory, names, .. } = &mut self.people;
         if let Some(known) = directory.imported.get(&source).cloned() {
@@ -341,7 +341,7 @@ impl State {
             return Some(known.clone());
         }
 
-        let user = self.add_stand_in((id, id), names)?;
+        let user = self.add_stand_in(id, id, names)?;
         let reason = format!("user that {} lacks: a disabled account stands in", self.report.program.users_file());
         self.report.lose(&reason, &format!("@{user} in {place}"));
         Some(user)
@@ -349,6 +349,6 @@ impl State {
 
     /// The disabled user `deleted-message`, who is the author of deleted messages and of placeholders.
     pub(super) fn nobody(&mut self) -> Option<UserName> {
-        self.ids.users.get(NOBODY).cloned().or_else(|| self.add_stand_in((NOBODY, NOBODY), ("deleted-message", "")))
+        self.ids.users.get(NOBODY).cloned().or_else(|| self.add_stand_in(NOBODY, NOBODY, ("deleted-message", "")))
     }
 }

@@ -40,7 +40,7 @@ pub(super) async fn run(lease: &Lease<'_>, mailer: &Mailer) {
         for (mail, is_wanted) in all.into_iter().take(CONNECTIONS_MAX - under_way.len()) {
             under_way.insert(mail.clone());
             let retry = retries.remove(&mail);
-            sending.push(async move { (attempt(lease, mailer, (&mail, is_wanted), retry).await, mail) });
+            sending.push(async move { (attempt(lease, mailer, &mail, is_wanted, retry).await, mail) });
         }
         // A finished mail frees a connection, so the list is read again at once.
         tokio::select! {
@@ -82,10 +82,11 @@ fn item_of(mail: &LinkMail) -> Item {
 async fn attempt<'a>(
     lease: &'a Lease<'_>,
     mailer: &Mailer,
-    (mail, is_wanted): (&LinkMail, bool),
+    mail: &LinkMail,
+    is_wanted: bool,
     mut retry: Option<Retry<'a>>,
 ) -> Option<Retry<'a>> {
-    let once = async || Ok(send(lease, mailer, (mail, is_wanted), retry.take()).await);
+    let once = async || Ok(send(lease, mailer, mail, is_wanted, retry.take()).await);
     let sent = lease.api.service.job_failures.attempt(&item_of(mail), once).await;
     if sent.is_none() {
         tokio::time::sleep(POLL).await; // With a full list, the same mail comes again.
@@ -97,7 +98,8 @@ async fn attempt<'a>(
 async fn send<'a>(
     lease: &'a Lease<'_>,
     mailer: &Mailer,
-    (mail, is_wanted): (&LinkMail, bool),
+    mail: &LinkMail,
+    is_wanted: bool,
     retry: Option<Retry<'a>>,
 ) -> Option<Retry<'a>> {
     if is_wanted

@@ -128,7 +128,7 @@ impl Posts<'_> {
         let of_post = |item: &Item| if let Item::Post { event, .. } = item { Some(*event) } else { None };
         loop {
             while let Some(due) = due_event(self.lease.api, of_post).await {
-                self.handle(&[&due], (due.id.index, self.finished()), &mut keywords, started).await;
+                self.handle(&[&due], due.id.index, self.finished(), &mut keywords, started).await;
             }
 
             let (after, through) = self.cursor.get();
@@ -136,7 +136,7 @@ impl Posts<'_> {
             match self.lease.api.gateway.feed(Consumer::App, after, FEED_WAIT).await {
                 Some(Feed::Page(page)) => {
                     let new = page.events.iter().filter(|one| one.event.at > through && one.event.message().is_some());
-                    self.handle(&Vec::from_iter(new), (page.through.index, (after, through)), &mut keywords, started)
+                    self.handle(&Vec::from_iter(new), page.through.index, (after, through), &mut keywords, started)
                         .await;
                     self.cursor.set(self.finish_page(&page, through));
                     if page.events.len() >= BUSY_PAGE_EVENTS {
@@ -184,7 +184,8 @@ impl Posts<'_> {
     async fn handle(
         &self,
         events: &[&FeedEvent],
-        (entry, cursor): (Index, Cursor),
+        entry: Index,
+        cursor: Cursor,
         keywords: &mut Keywords,
         started: &mpsc::UnboundedSender<Fetch>,
     ) {

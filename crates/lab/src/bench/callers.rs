@@ -4,7 +4,7 @@ use super::plan::Plan;
 use super::read_back::Reader;
 use super::text::PostName;
 use crate::LabError;
-use lockstep_client::request::Encoder;
+use crate::http::request::Encoder;
 use serde::Deserialize;
 
 /// A user that several clients share.

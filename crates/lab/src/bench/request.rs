@@ -1,7 +1,7 @@
 //! One request of the load, and its two encodings: HTTP, and a frame of a web socket.
 
+use crate::http::request::Encoder;
 use lockstep_client::Gateway;
-use lockstep_client::request::Encoder;
 use serde::Serialize;
 
 #[derive(Debug, Serialize)]

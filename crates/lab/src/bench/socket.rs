@@ -3,11 +3,12 @@
 use super::callers::{Caller, Callers};
 use super::request::Request;
 use crate::LabError;
+use crate::http::connection::TransportError;
 use awc::ws::{Frame, Message};
 use bytes::Bytes;
 use futures_util::{SinkExt, StreamExt};
 use lockstep_client::Gateway;
-use lockstep_client::connection::{ANSWER_TIMEOUT, TransportError};
+use lockstep_client::RESPONSE_TIMEOUT;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use std::cell::{Cell, RefCell};
@@ -87,7 +88,7 @@ impl Socket {
         let (answer, answered) = oneshot::channel();
         self.waiting.borrow_mut().insert(self.last.get(), answer);
         self.requests.send(frame).map_err(|_| TransportError::NotSent)?;
-        tokio::time::timeout(ANSWER_TIMEOUT, answered)
+        tokio::time::timeout(RESPONSE_TIMEOUT, answered)
             .await
             .map_err(|_| TransportError::Late)?
             .map_err(|_| TransportError::Lost)

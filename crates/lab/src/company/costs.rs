@@ -9,9 +9,9 @@ use super::phases::{Day, Pace, TIMEOUT, beside, turn, until};
 use super::servers::Session;
 use super::socket::Answer;
 use crate::LabError;
+use crate::http::connection::Connection;
+use crate::http::request::Encoder;
 use futures_util::{StreamExt, stream};
-use lockstep_client::connection::Connection;
-use lockstep_client::request::Encoder;
 use std::time::Instant;
 use tokio::time::{sleep, timeout};
 

@@ -2,7 +2,7 @@
 
 use super::scan;
 use super::socket::{Answer, Socket, put_frame};
-use lockstep_client::connection::ANSWER_TIMEOUT;
+use lockstep_client::RESPONSE_TIMEOUT;
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use tokio::sync::{Notify, oneshot};
@@ -47,7 +47,7 @@ impl Line {
 
         let (sender, receiver) = oneshot::channel();
         self.unanswered.borrow_mut().insert(n, (request, sender));
-        let answered = timeout(ANSWER_TIMEOUT, receiver).await;
+        let answered = timeout(RESPONSE_TIMEOUT, receiver).await;
         self.unanswered.borrow_mut().remove(&n);
         answered.ok().and_then(Result::ok).unwrap_or_default()
     }

@@ -6,12 +6,12 @@ use super::Plan;
 use super::kept::Kept;
 use crate::bench::process::{Process, Used};
 use crate::drill::watch::{Seen, Watch};
+use crate::http::connection::Connection;
+use crate::http::request::Encoder;
 use crate::local::children::{Children, own_program};
 use crate::local::layout::{Kind, Layout, Member};
 use crate::{LabError, local};
 use futures_util::future::join_all;
-use lockstep_client::connection::Connection;
-use lockstep_client::request::Encoder;
 use lockstep_client::{Client, Gateway};
 use nix::sys::signal::Signal;
 use std::collections::BTreeMap;
@@ -296,7 +296,7 @@ fn address(node: &Member, purpose: &str) -> Option<String> {
 async fn metrics(node: &Member) -> Option<String> {
     let server = Gateway::parse(&address(node, "metrics")?).ok()?;
     let request = Encoder::default().get(&server, format_args!("/metrics")).to_vec();
-    let mut connection = Connection::new([server].into(), 0).patient_for(METRICS_TIMEOUT);
+    let mut connection = Connection::new([server].into(), 0).with_timeout(METRICS_TIMEOUT);
     let answer = connection.ask(&request).await.ok()?;
     Some(String::from_utf8_lossy(answer.body).into_owned())
 }

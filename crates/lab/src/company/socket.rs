@@ -1,7 +1,8 @@
 //! A minimal WebSocket client (RFC 6455). For 10,000 people, a full client would use much of the machine's resources.
 
 use super::scan;
-use lockstep_client::{Gateway, connection};
+use crate::http::connection;
+use lockstep_client::Gateway;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 

@@ -3,8 +3,8 @@
 use super::answer::Names;
 use super::cluster::Cluster;
 use crate::LabError;
+use crate::http::request::Encoder;
 use futures_util::{StreamExt, TryStreamExt, stream};
-use lockstep_client::request::Encoder;
 use lockstep_client::{Client, Gateway};
 use std::collections::BTreeMap;
 

@@ -5,8 +5,8 @@
 //! Retries are in `client.rs`, and the checks are in `checker`.
 
 use super::history::{Answer, Channel, Client, Flag, Id, Operation, Page, Post, STRANGER, Shown};
+use crate::http::request::Encoder;
 use lockstep_client::Gateway;
-use lockstep_client::request::Encoder;
 use lockstep_protocol::ids::Timestamp;
 use serde::Deserialize;
 

@@ -8,10 +8,10 @@ use super::answer::{self, Names};
 use super::history::{
     Answer, Channel, Client as Number, ClientRequest, End, Id, Operation, Page, Post, Receipt, Recorder,
 };
+use crate::http::connection::{Connection, TransportError};
+use crate::http::request::Encoder;
 use lockstep_chat::Refusal;
 use lockstep_client::Gateway;
-use lockstep_client::connection::{Connection, TransportError};
-use lockstep_client::request::Encoder;
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;

@@ -75,7 +75,7 @@ impl Followers {
             let place = number % gateways.len();
             let told = Rc::<RefCell<Received>>::default();
             all.push((gateways[place].name().to_owned(), told.clone()));
-            let client = tokens.client(WATCHER, gateways)?.patient_for(TIMEOUT);
+            let client = tokens.client(WATCHER, gateways)?.with_timeout(TIMEOUT);
             let mut events = client.follow(&[], None).beginning_at(place);
             events.begin().await.map_err(|error| LabError::new(format!("no events: {error}")))?;
             tasks.push(actix_rt::spawn(follow(events, told)));

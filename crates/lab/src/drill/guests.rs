@@ -112,7 +112,7 @@ impl Guests {
             events.begin().await?;
             let direct = host.ask(&call::begin_conversation(None, &[&name])).await?.channel.name;
             let through = |gateway| shared.tokens.client(&name, std::slice::from_ref(gateway));
-            let clients = shared.gateways.iter().map(through).map(|client| Ok(client?.patient_for(WIDE)));
+            let clients = shared.gateways.iter().map(through).map(|client| Ok(client?.with_timeout(WIDE)));
             let guest = Guest {
                 clients: clients.collect::<Result<_, LabError>>()?,
                 name: name.clone(),
@@ -140,7 +140,7 @@ impl Guests {
 }
 
 fn client(tokens: &Tokens, name: &str, shared: &Shared) -> Result<Client, LabError> {
-    Ok(tokens.client(name, &shared.gateways)?.patient_for(WIDE))
+    Ok(tokens.client(name, &shared.gateways)?.with_timeout(WIDE))
 }
 
 struct Guest {

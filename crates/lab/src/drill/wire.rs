@@ -3,7 +3,7 @@
 //! The calls of `lockstep_client` cannot send extras, read positions or a source's events, so this file encodes requests.
 
 use super::client::Shared;
-use lockstep_client::connection::Connection;
+use crate::http::connection::Connection;
 use lockstep_client::fresh_key;
 use serde_json::Value;
 

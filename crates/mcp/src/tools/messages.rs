@@ -2,7 +2,7 @@
 
 use lockstep_chat::threads::deleted::living_replies;
 use lockstep_chat::{ChannelName, MessagePage, Note, StreamEnd, thread_of};
-use lockstep_gateway::json::alerts::state_name;
+use lockstep_gateway::json::alerts::AlertStateJson;
 use lockstep_gateway::json::polls::PollJson;
 use lockstep_gateway::json::{Id, instant};
 use lockstep_protocol::ids::Timestamp;
@@ -54,7 +54,7 @@ struct More<'a> {
     state: Option<&'static str>,
     /// `firing`, `acknowledged` or `resolved`.
     #[serde(skip_serializing_if = "Option::is_none")]
-    alert: Option<&'static str>,
+    alert: Option<AlertStateJson>,
     #[serde(skip_serializing_if = "Option::is_none")]
     poll: Option<PollJson<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -78,7 +78,7 @@ impl<'a> More<'a> {
                 Note::DeletedAt(_) => more.state = Some("deleted"),
                 Note::Growing(_) => more.state = Some("still_being_written"),
                 Note::Streamed(StreamEnd::StoppedBy(_) | StreamEnd::Abandoned, _) => more.state = Some("cut_off"),
-                Note::Alert(alert) => more.alert = Some(state_name(alert.state())),
+                Note::Alert(alert) => more.alert = Some(alert.state().into()),
                 Note::Poll(poll) => more.poll = Some(PollJson::from(&**poll)),
                 Note::Via(name) => more.via_assistant = Some(name.as_str()),
                 Note::Reactions(all) => more.reactions = all.iter().map(|one| (one.name.as_str(), one.count)).collect(),

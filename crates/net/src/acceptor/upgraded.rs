@@ -101,7 +101,8 @@ fn incoming<T: AsyncRead + Unpin>(shared: Weak<Shared<T>>) -> impl Stream<Item =
 /// Writes `unsent`, and then the body to its end.
 fn poll_send<T: AsyncWrite + Unpin>(
     Shared { io, idle_task, .. }: &Shared<T>,
-    (unsent, body): (&mut Bytes, &mut BoxBody),
+    unsent: &mut Bytes,
+    body: &mut BoxBody,
     context: &mut Context<'_>,
 ) -> Poll<io::Result<()>> {
     *idle_task.borrow_mut() = None;
@@ -171,7 +172,7 @@ where
     let wants_body = request.method() != Method::HEAD;
     let (mut unsent, body) = encoded(codec, write_buf, answer(request).await)?;
     let mut body = if wants_body { body } else { ().boxed() };
-    poll_fn(|context| poll_send(&shared, (&mut unsent, &mut body), context)).await?;
+    poll_fn(|context| poll_send(&shared, &mut unsent, &mut body, context)).await?;
     drop(body);
 
     let has_input_ended = shared.has_input_ended.get();
@@ -204,12 +205,12 @@ mod tests {
             assert_eq!(shortcut.write(b"x"), 0, "the head comes first");
 
             for part in ["ab", "cdef"] {
-                assert!(poll_send(&shared, (&mut unsent, &mut body_of(part)), &mut context).is_pending());
+                assert!(poll_send(&shared, &mut unsent, &mut body_of(part), &mut context).is_pending());
             }
             client.read_exact(&mut read).await.expect("bytes");
             assert_eq!(shortcut.write(b"x"), 0, "there is room, but a part is unfinished");
 
-            assert!(poll_send(&shared, (&mut unsent, &mut body_of("g")), &mut context).is_pending());
+            assert!(poll_send(&shared, &mut unsent, &mut body_of("g"), &mut context).is_pending());
             assert_eq!(shortcut.write(b"hi"), 1);
             client.read_exact(&mut read).await.expect("bytes");
             read

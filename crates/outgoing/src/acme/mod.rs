@@ -6,8 +6,8 @@ mod transport;
 pub use renewal::{Advice, advice};
 pub use transport::RETRY_AFTER_MAX_S;
 
-use crate::error::{Next, OutgoingError, Step};
-use crate::http::{Policy, root_cause};
+use crate::error::{Next, OutgoingError, Step, causes};
+use crate::http::Policy;
 use instant_acme::{
     Account, AuthorizationStatus, ChallengeType, Error, Identifier, NewAccount, NewOrder, Order, OrderStatus, Problem,
     RetryPolicy,
@@ -115,7 +115,7 @@ async fn prove(order: &mut Order, keep: &impl AsyncFn(Keep)) -> Result<(), Error
 /// The remedy comes first, because a long cause is cut.
 fn explain(wanted: &Wanted, error: &Error, pause: Duration) -> OutgoingError {
     let Error::Api(Problem { r#type, detail, .. }) = error else {
-        let cause = root_cause(error);
+        let cause = causes(error).last().unwrap_or(error);
         let directory = &wanted.directory;
         let remedy = "check `acme.directory`, `outgoing.tls_authority`, and this machine's access to the internet";
         let text = format!("the authority at {directory} gives no usable answer; {remedy} ({cause})");

@@ -38,8 +38,8 @@ async fn a_closed_connection_is_told_in_plain_words() {
     let plain = mock(|_| String::new()).await.get("a", 1).await.expect_err("a fault");
     assert!(plain.cause.starts_with("the server does not answer"), "{plain}");
 
-    let said = "the connection broke: peer closed connection without sending TLS close_notify: a link";
-    assert_eq!(OutgoingError::new(&plain.host, Step::Connection, said), plain);
+    let without_close_notify = std::io::Error::from(std::io::ErrorKind::UnexpectedEof);
+    assert_eq!(OutgoingError::of_connection(&plain.host, Step::Connection, "it broke", &without_close_notify), plain);
 }
 
 #[actix_rt::test]

@@ -65,7 +65,9 @@ async fn connect(policy: Arc<Policy>, uri: Uri, handshake_max: Duration) -> Resu
     let name = server_name(host).map_err(|error| failed(error.to_string()))?;
     let secured = TlsConnector::from(policy.tls().map_err(failed)?).connect(name, TokioIo::new(stream));
     let secured = timeout(handshake_max, secured).await.map_err(|_| failed("the server does not answer".to_owned()))?;
-    Ok(MaybeHttpsStream::Https(TokioIo::new(secured.map_err(|error| failed(error.to_string()))?)))
+    Ok(MaybeHttpsStream::Https(TokioIo::new(
+        secured.map_err(|error| OutgoingError::of_connection(host, Step::Tls, "TLS failed", &error))?,
+    )))
 }
 
 async fn open(policy: &Policy, host: &str, port: u16, has_tls: bool) -> Result<Socket, OutgoingError> {

@@ -49,7 +49,7 @@ impl Client {
     ) -> Result<Download, OutgoingError> {
         let url = self.policy.parse(address)?;
         let host = url.host_str().unwrap_or_default();
-        let sent = timeout(SILENCE_MAX, self.request((Method::GET, &url), headers, Default::default()));
+        let sent = timeout(SILENCE_MAX, self.request(Method::GET, &url, headers, Default::default()));
         let (head, parts) = sent.await.map_err(|_| silent(host))??.into_parts();
         let media_type = head.headers.get(CONTENT_TYPE).and_then(|value| value.to_str().ok());
         let cookies = head.headers.get_all(SET_COOKIE).into_iter().filter_map(|value| value.to_str().ok());

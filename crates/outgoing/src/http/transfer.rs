@@ -24,7 +24,7 @@ impl Client {
     ) -> Result<http::Response<Vec<u8>>, OutgoingError> {
         let host = url.host_str().unwrap_or_default();
         let timeout = SILENCE_MAX + Duration::from_secs((body.len() / BYTES_PER_S_MIN) as u64);
-        let sent = time::timeout(timeout, self.request((method, url), headers, body)).await;
+        let sent = time::timeout(timeout, self.request(method, url, headers, body)).await;
         let (head, mut parts) = sent.map_err(|_| silent(host))??.into_parts();
         let mut bytes = Vec::new();
         while let Some(part) = time::timeout(SILENCE_MAX, parts.next()).await.map_err(|_| silent(host))?.transpose()? {

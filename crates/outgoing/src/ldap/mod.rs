@@ -10,7 +10,7 @@ mod wire;
 pub use entry::{LdapGroup, LdapPerson};
 
 use crate::Secret;
-use crate::error::{OutgoingError, Step};
+use crate::error::{OutgoingError, Step, is_certificate_error};
 use crate::http::Policy;
 use entry::Entry;
 use ldap3::ldap_escape;
@@ -115,13 +115,14 @@ impl Server {
         let connector = TlsConnector::from(Policy::new(Vec::new(), authorities.collect()).tls()?);
         let name = server_name(&self.host()).map_err(|error| error.to_string())?;
         let secured = timeout(TIMEOUT, connector.connect(name, stream)).await;
-        secured.map_err(|_| WireError::Silent.to_string())?.map_err(|error| match error.to_string() {
-            cause if cause.contains("certificate") => {
+        secured.map_err(|_| WireError::Silent.to_string())?.map_err(|error| {
+            if is_certificate_error(&error) {
                 format!(
-                    "its certificate is not accepted ({cause}); check the host, or name its authority with --authority"
+                    "its certificate is not accepted ({error}); check the host, or name its authority with --authority"
                 )
+            } else {
+                format!("TLS has failed ({error}); check whether the port needs ldap:// or ldaps://")
             }
-            cause => format!("TLS has failed ({cause}); check whether the port needs ldap:// or ldaps://"),
         })
     }
 }
@@ -151,17 +152,18 @@ impl<'a> Ldap<'a> {
 
     async fn search(
         &mut self,
-        place: (&str, Scope),
+        base: &str,
+        scope: Scope,
         filter: &str,
         names: Vec<&str>,
     ) -> Result<Vec<Entry>, OutgoingError> {
-        self.wire.search(place, filter, &names).await.map_err(|error| self.server.fault(&error, Step::Answer))
+        self.wire.search(base, scope, filter, &names).await.map_err(|error| self.server.fault(&error, Step::Answer))
     }
 
     async fn search_people(&mut self, filter: &str) -> Result<Vec<Entry>, OutgoingError> {
         let server = self.server;
         let names = BTreeSet::from_iter(LdapPerson::ATTRIBUTES.into_iter().chain(entry::IDS).chain(server.logins()));
-        self.search((&server.base, Scope::Subtree), filter, Vec::from_iter(names)).await
+        self.search(&server.base, Scope::Subtree, filter, Vec::from_iter(names)).await
     }
 
     /// Leaves out the entries without a login.
@@ -185,7 +187,7 @@ impl<'a> Ldap<'a> {
         let base = server.groups_base.as_ref().unwrap_or(&server.base);
 
         let mut groups = Vec::new();
-        for entry in self.search((base, Scope::Subtree), filter, group_attributes()).await? {
+        for entry in self.search(base, Scope::Subtree, filter, group_attributes()).await? {
             let entry = self.with_all_ranges(entry).await?;
             let group = LdapGroup::of(&entry).map_err(|cause| server.unusable(cause))?;
             groups.push(if of_guests.contains(&group.id) { self.whole_group(&entry, people).await? } else { group });
@@ -196,7 +198,7 @@ impl<'a> Ldap<'a> {
     /// Active Directory sends the members of a large group in ranges.
     async fn with_all_ranges(&mut self, mut entry: Entry) -> Result<Entry, OutgoingError> {
         while let Some(range) = entry.next_range() {
-            let more = self.search((&entry.dn, Scope::Base), ANY_ENTRY, vec![&range]).await?.pop();
+            let more = self.search(&entry.dn, Scope::Base, ANY_ENTRY, vec![&range]).await?.pop();
             let cut = || self.server.unusable(format!("the members of {} are cut", entry.dn));
             let more = more.filter(|more| entry.is_continued_by(more)).ok_or_else(cut)?;
             entry.append(more);
@@ -216,7 +218,7 @@ impl<'a> Ldap<'a> {
 
     /// `None` for a deleted entry. Many servers leave its name in the groups, but Active Directory does not.
     async fn member(&mut self, group: &Entry, dn: &str) -> Result<Option<Entry>, OutgoingError> {
-        let answer = self.wire.search((dn, Scope::Base), ANY_ENTRY, &group_attributes()).await;
+        let answer = self.wire.search(dn, Scope::Base, ANY_ENTRY, &group_attributes()).await;
         let found = match answer {
             Ok(mut entries) => entries.pop(),
             Err(WireError::Refused { code: NO_SUCH_OBJECT, .. }) if !group.is_of_active_directory() => return Ok(None),

@@ -166,11 +166,12 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Wire<S> {
     /// Reads all pages. It follows no reference to another server.
     pub(super) async fn search(
         &mut self,
-        (base, scope): (&str, Scope),
+        base: &str,
+        scope: Scope,
         filter: &str,
         names: &[&str],
     ) -> Result<Vec<Entry>, WireError> {
-        let request = search_request((base, scope), filter, names).ok_or(WireError::Filter)?;
+        let request = search_request(base, scope, filter, names).ok_or(WireError::Filter)?;
         self.send(&request, &paging(&[])).await?;
         let mut entries = Vec::new();
         let mut bytes = 0;
@@ -194,7 +195,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Wire<S> {
     }
 }
 
-fn search_request((base, scope): (&str, Scope), filter: &str, names: &[&str]) -> Option<Vec<u8>> {
+fn search_request(base: &str, scope: Scope, filter: &str, names: &[&str]) -> Option<Vec<u8>> {
     let mut encoded = BytesMut::new();
     write::encode_into(&mut encoded, ldap3::parse_filter(filter).ok()?.into_structure()).ok()?;
     let fields = [
@@ -232,7 +233,7 @@ mod tests {
 
     async fn search(answers: &[u8]) -> Result<usize, WireError> {
         let mut wire = Wire::new(tokio::io::join(answers, tokio::io::sink()));
-        Ok(wire.search(("", Scope::Subtree), "(uid=*)", &[]).await?.len())
+        Ok(wire.search("", Scope::Subtree, "(uid=*)", &[]).await?.len())
     }
 
     #[actix_rt::test]
@@ -240,8 +241,8 @@ mod tests {
         let answers = [page(1, 0, b""), page(2, 0, b"")].concat();
         let mut wire = Wire::new(tokio::io::join(&answers[..], tokio::io::sink()));
         wire.received_bytes = RECEIVED_BYTES_MAX - answers.len() / 2;
-        assert!(wire.search(("", Scope::Base), "(uid=*)", &[]).await.is_ok());
-        assert!(matches!(wire.search(("", Scope::Base), "(uid=*)", &[]).await, Err(WireError::TooLarge)));
+        assert!(wire.search("", Scope::Base, "(uid=*)", &[]).await.is_ok());
+        assert!(matches!(wire.search("", Scope::Base, "(uid=*)", &[]).await, Err(WireError::TooLarge)));
     }
 
     #[actix_rt::test]

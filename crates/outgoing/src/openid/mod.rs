@@ -12,7 +12,7 @@ pub use grants::Refreshed;
 pub use outage::{Permit, Traffic};
 
 use crate::addresses::is_loopback;
-use crate::error::{OutgoingError, Step};
+use crate::error::{OutgoingError, Step, causes};
 use crate::http::{self, Method, Policy};
 use data_encoding::BASE64URL_NOPAD;
 use grants::TokenResponse;
@@ -60,9 +60,8 @@ pub fn issuer_url(issuer: &str) -> Result<Url, OutgoingError> {
 
 /// The library's errors have their details in their sources.
 fn fault(host: &str, step: &str, error: &(dyn Error + 'static)) -> OutgoingError {
-    let chain = || std::iter::successors(Some(error), |&error| error.source());
-    chain().find_map(|error| error.downcast_ref::<OutgoingError>().cloned()).unwrap_or_else(|| {
-        let causes = Vec::from_iter(chain().map(ToString::to_string));
+    causes(error).find_map(|error| error.downcast_ref::<OutgoingError>().cloned()).unwrap_or_else(|| {
+        let causes = Vec::from_iter(causes(error).map(ToString::to_string));
         OutgoingError::new(host, Step::SignIn, format!("{step} ({})", causes.join(": ")))
     })
 }
@@ -105,6 +104,7 @@ impl OpenId {
         let issuer = IssuerUrl::new(registration.issuer.to_owned()).map_err(|error| fault(&host, step, &error))?;
         let metadata = CoreProviderMetadata::discover_async(issuer, &|request| send(&http, request)).await;
         let metadata = metadata.map_err(|error| match fault(&host, step, &error) {
+            // serde names a missing field only in its text.
             fault if fault.cause.contains("missing field `keys`") => {
                 OutgoingError::new(&host, Step::SignIn, "the provider has no signing key; choose one there")
             }

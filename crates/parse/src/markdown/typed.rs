@@ -161,7 +161,7 @@ impl Edits<'_> {
             && !line.contains('\n')
         {
             let title_bytes = title.trim_end().len();
-            self.replace_margins(range, (0, title_bytes), "*");
+            self.replace_margins(range, 0, title_bytes, "*");
             self.is_in_heading = true;
         }
     }
@@ -189,7 +189,7 @@ impl Edits<'_> {
         }
 
         let sign = if self.is_in_heading { "" } else { sign };
-        self.replace_margins(range, (width, source.len().saturating_sub(2 * width)), sign);
+        self.replace_margins(range, width, source.len().saturating_sub(2 * width), sign);
         for (at, _) in source.match_indices('\n') {
             for place in [range.start + source[..at].trim_end().len(), range.end - source[at..].trim_start().len()] {
                 self.replace(place..place, sign);

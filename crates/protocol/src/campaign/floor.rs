@@ -34,10 +34,12 @@ impl Goals {
     /// were to leave for slowness. Withdraws the reasons against the latter, but a slow primary still hands over.
     pub fn keep_copies(
         &mut self,
-        (view, me): (&View, &Peer),
+        view: &View,
+        me: &Peer,
         staying: &mut BTreeSet<Voter>,
         alive: &BTreeSet<Voter>,
-        (floor, timing): (usize, &Timing),
+        floor: usize,
+        timing: &Timing,
     ) {
         let stays = |voter: &Voter| if *voter == me.voter { !self.leaves } else { !self.offline.contains(voter) };
         let replicas = view.replica_peers().map(|peer| peer.voter).filter(stays);

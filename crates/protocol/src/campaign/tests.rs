@@ -617,7 +617,7 @@ fn r15_the_goals_of_a_primary_end_with_its_lead() {
 
 #[test]
 fn section_12_a_candidate_says_what_it_waits_for() {
-    let waits = |campaign: &Campaign| observed(|status| campaign.observe(status)).waiting_for;
+    let waits = |campaign: &Campaign| observed(|status| campaign.observe(status)).waiting_for.to_string();
     let mut campaign = machine();
     assert_eq!(waits(&campaign), "");
     let _ = stand(&mut campaign);

@@ -168,7 +168,8 @@ impl Queue {
     /// verdicts. An answer to an earlier round is ignored.
     pub fn on_verdicts(
         &mut self,
-        (round, verdicts): (u64, Vec<Verdict>),
+        round: u64,
+        verdicts: Vec<Verdict>,
         no_space: impl Fn(&Operation) -> Option<Refusal>,
         until: Millis,
         out: &mut Effects,

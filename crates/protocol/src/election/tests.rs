@@ -284,14 +284,14 @@ fn r12_5_d13_only_voters_of_the_view_that_say_the_same_view_are_reached() {
 
 #[test]
 fn section_12_a_replica_without_a_primary_says_what_it_waits_for() {
-    let waits = |election: &Election| observed(|status| election.observe(status)).waiting_for;
+    let waits = |election: &Election| observed(|status| election.observe(status)).waiting_for.to_string();
     let mut election = machine(2);
     assert_eq!(waits(&election), "");
     let _ = suspect(&mut election);
     assert!(waits(&election).starts_with("a primary: the last one is suspected"), "{}", waits(&election));
-    let mut told = NodeStatus { waiting_for: "something else".into(), ..NodeStatus::default() };
+    let mut told = NodeStatus { waiting_for: Wait::Described("something else".into()), ..NodeStatus::default() };
     election.observe(&mut told);
-    assert_eq!(told.waiting_for, "something else");
+    assert_eq!(told.waiting_for.to_string(), "something else");
 }
 
 #[test]

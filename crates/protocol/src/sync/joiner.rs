@@ -22,7 +22,7 @@ use crate::log::Entry;
 use crate::machine::{Effects, Note, Setup, Timing};
 use crate::member::{Members, RoundRobin};
 use crate::message::{Pair, PeerMessage, SyncFrom, SyncRefusal};
-use crate::status::{NodeStatus, Role, SyncStatus};
+use crate::status::{NodeStatus, Role, SyncPhase, SyncStatus};
 use crate::storage::{Recovered, StorageRequest};
 use crate::view::View;
 use std::collections::BTreeSet;
@@ -185,19 +185,18 @@ impl Joiner {
     pub fn observe(&self, status: &mut NodeStatus) {
         if self.draining && status.role == Role::Syncing {
             status.role = Role::Drained;
-            DRAINED.clone_into(&mut status.waiting_for);
+            status.waiting_for = DRAINED.to_owned().into();
         }
         match &self.state {
             State::Idle => {}
-            State::Seeking { .. } => status.waiting_for.clone_from(&self.obstacle),
+            State::Seeking { .. } => status.waiting_for = self.obstacle.clone().into(),
             State::Receiving(session) => {
                 let phase = match session.phase {
-                    Phase::Snapshot { .. } | Phase::Installing { .. } => "snapshot",
-                    Phase::Asking | Phase::Writing { .. } => "entries",
-                    Phase::Ending => "ending",
+                    Phase::Snapshot { .. } | Phase::Installing { .. } => SyncPhase::Snapshot,
+                    Phase::Asking | Phase::Writing { .. } => SyncPhase::Entries,
+                    Phase::Ending => SyncPhase::Ending,
                 };
                 let Some(node) = self.setup.me.voter.node() else { return };
-                let phase = phase.to_owned();
                 let bytes = session.bytes;
                 let index = self.position.0;
                 status.sync = Some(SyncStatus { session: session.id, node, phase, bytes, bytes_total: 0, index });

@@ -116,10 +116,10 @@ impl Machine for Sync {
                 source.on_give_data(now, &from, session, cursor, out)
             }
             Input::Peer(from, P::GiveEntries { session, after }) => {
-                source.on_give_entries(now, &from, session, (after, false), out)
+                source.on_give_entries(now, &from, session, after, false, out)
             }
             Input::Peer(from, P::Follow { session, after }) => {
-                source.on_give_entries(now, &from, session, (after, true), out)
+                source.on_give_entries(now, &from, session, after, true, out)
             }
             Input::Peer(from, P::EndSync { session, index, hash }) => {
                 source.on_end(now, &from, session, (index, hash), out)

@@ -33,7 +33,7 @@ use crate::log::Entry;
 use crate::machine::{Effects, Note, Setup};
 use crate::member::Members;
 use crate::message::{PeerMessage, SyncFrom, SyncRefusal};
-use crate::status::{NodeStatus, SyncStatus};
+use crate::status::{NodeStatus, SyncPhase, SyncStatus};
 use crate::storage::StorageRequest;
 use crate::view::View;
 use std::collections::BTreeSet;
@@ -312,14 +312,13 @@ impl Source {
         let Some(node) = session.peer.voter.node() else { return };
         status.joiner = (!self.is_on_probation(&session.peer)).then(|| session.peer.address.clone());
         let phase = match (session.phase, session.lock) {
-            (Phase::Open(_), Lock::Held { .. }) => "ending",
-            (Phase::Open(SyncFrom::Snapshot { .. }), _) if !session.takes_entries => "snapshot",
-            (Phase::Open(_), _) if session.is_following && self.is_on_probation(&session.peer) => "learning",
-            (Phase::Open(_), _) => "entries",
-            (Phase::Comparing { .. } | Phase::Pinning | Phase::AskingAccepted(_), _) => "beginning",
+            (Phase::Open(_), Lock::Held { .. }) => SyncPhase::Ending,
+            (Phase::Open(SyncFrom::Snapshot { .. }), _) if !session.takes_entries => SyncPhase::Snapshot,
+            (Phase::Open(_), _) if session.is_following && self.is_on_probation(&session.peer) => SyncPhase::Learning,
+            (Phase::Open(_), _) => SyncPhase::Entries,
+            (Phase::Comparing { .. } | Phase::Pinning | Phase::AskingAccepted(_), _) => SyncPhase::Beginning,
         };
         let Progress { bytes, bytes_total, .. } = session.progress;
-        let phase = phase.to_owned();
         let index = session.after;
         status.sync = Some(SyncStatus { session: session.id, node, phase, bytes, bytes_total, index });
     }

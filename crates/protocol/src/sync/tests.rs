@@ -226,7 +226,9 @@ impl Machine1 {
     }
 
     fn sync_status(&self) -> Option<SyncStatusLine> {
-        observed(|status| self.0.observe(status)).sync.map(|sync| (sync.node.0, sync.phase, sync.bytes, sync.index.0))
+        observed(|status| self.0.observe(status))
+            .sync
+            .map(|sync| (sync.node.0, sync.phase.name().to_owned(), sync.bytes, sync.index.0))
     }
 }
 

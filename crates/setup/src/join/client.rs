@@ -44,7 +44,7 @@ pub async fn join(flags: &Join) -> Result<Plan, SetupError> {
         let _ = std::fs::remove_dir(&folder.0); // An empty folder does no harm.
     }
     let Grant { number, keys, portable } = grant?;
-    let mut plan = Plan::fresh(folder, &keys, (number, flags.only));
+    let mut plan = Plan::fresh(folder, &keys, number, flags.only);
     plan.adopt(portable)?;
     plan.place(&host, machine)?;
     plan.write()?;

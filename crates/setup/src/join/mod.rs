@@ -57,7 +57,7 @@ pub fn listen(settings: &Settings) -> SocketAddr {
 /// A code that leads to the server in `folder`.
 pub async fn make_code(folder: &Folder, settings: &Settings, service: &ClientService) -> Result<String, SetupError> {
     if !folder.0.join(AUTHORITY_KEY).exists() {
-        let next = "Add a node to another cluster as docs/run/nodes.md says";
+        let next = "Add a node to another cluster as docs/operate/separate-processes.md says";
         return Err(SetupError(format!("{} is no folder of `lockstep serve`. {next}", folder.0.display())));
     }
     let authority = CertificateDer::from_pem_slice(folder.keys()?.signer.certificate.as_bytes());

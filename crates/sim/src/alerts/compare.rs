@@ -51,7 +51,9 @@ impl Alerts {
         for (id, incident) in &self.incidents {
             let Incident { team, turn, due_at, awaited, silence, .. } = *incident;
             all.extend(promise::timers_of(
-                (*id, team, turn),
+                *id,
+                team,
+                turn,
                 due_at,
                 awaited.map(|(_, at)| at),
                 silence.map(|(_, at)| at),

@@ -46,7 +46,9 @@ pub(super) fn story(store: &Reference, id: AlertId) -> Result<AlertStory, Violat
 
 /// The timers that an alert needs. An untaken ring matters only before the next step.
 pub(super) fn timers_of(
-    (alert, team, turn): (AlertId, TeamId, u32),
+    alert: AlertId,
+    team: TeamId,
+    turn: u32,
     step_at: Option<Timestamp>,
     untaken_at: Option<Timestamp>,
     wake_at: Option<Timestamp>,
@@ -72,7 +74,9 @@ pub(crate) fn check(store: &Reference) -> Checked {
 
         let untaken_at = alert.awaited.map(|ring| ring.due_at);
         needed.extend(timers_of(
-            (alert.id, alert.team, alert.turn),
+            alert.id,
+            alert.team,
+            alert.turn,
             alert.due_at,
             untaken_at,
             alert.silence.map(|one| one.until),

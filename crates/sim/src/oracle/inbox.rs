@@ -124,12 +124,7 @@ impl Inboxes {
 
 impl Oracle {
     /// Whether a mention reaches this user.
-    pub(super) fn can_be_named(
-        &self,
-        user: &UserName,
-        (author, channel): (&UserName, &ChannelName),
-        at: Index,
-    ) -> bool {
+    pub(super) fn can_be_named(&self, user: &UserName, author: &UserName, channel: &ChannelName, at: Index) -> bool {
         let is_there = !self.access.has_accounts(at) || self.access.has_account(user, at);
         user != author && is_there && self.access.sees(channel, user, at)
     }
@@ -177,7 +172,7 @@ impl Oracle {
                 self.inboxes.edited.change(&user, &id, index, |edited| *edited = Edited::Removed);
             } else if is_named
                 && !was_named
-                && self.can_be_named(&user, (&posted.message.user, &posted.message.channel), index)
+                && self.can_be_named(&user, &posted.message.user, &posted.message.channel, index)
             {
                 self.inboxes.edited.change(&user, &id, index, |edited| *edited = Edited::Added);
                 self.inboxes.done.change(&user, &id, index, |is_done| *is_done = false);

@@ -58,48 +58,48 @@ parameters! {
 }
 
 #[derive(Serialize, ToSchema)]
-struct AppTrouble {
-    at: Instant,
-    cause: String,
+pub struct AppTrouble {
+    pub at: Instant,
+    pub cause: String,
 }
 
 /// The events that were given up since the app was created.
 #[derive(Serialize, ToSchema)]
-struct GivenUpEvents {
-    count: u64,
+pub struct GivenUpEvents {
+    pub count: u64,
     /// When the last one was given up.
-    at: Instant,
+    pub at: Instant,
     /// Why the last one was given up.
-    cause: String,
+    pub cause: String,
 }
 
 #[derive(Serialize, ToSchema)]
 #[schema(as = App)]
 pub struct AppJson {
     /// Also the handle of its bot.
-    name: String,
-    settings: Settings,
-    created_at: Instant,
+    pub name: String,
+    pub settings: Settings,
+    pub created_at: Instant,
     /// False if its token is revoked, or its bot is disabled. It then gets no events, commands or clicks.
-    active: bool,
+    pub active: bool,
     /// `invited` if it sees only the conversations that it was added to. `PUT /v1/users/{handle}/access` changes it.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = ReachJson, required)]
-    reach: Option<ReachJson>,
+    pub reach: Option<ReachJson>,
     /// False if it gets no events and no interactions of guests.
-    guests: bool,
+    pub guests: bool,
     /// False if it may not read the messages of other people, apart from its mentions.
-    reads_messages: bool,
+    pub reads_messages: bool,
     /// Its open sockets, at all gateways.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = usize, required)]
-    sockets: Option<usize>,
+    pub sockets: Option<usize>,
     /// Why events wait, or why the last one was given up.
-    trouble: Option<AppTrouble>,
+    pub trouble: Option<AppTrouble>,
     /// When the gateway last found that the app had missed events.
-    gap_at: Option<Instant>,
+    pub gap_at: Option<Instant>,
     /// Null if no event was given up.
-    given_up: Option<GivenUpEvents>,
+    pub given_up: Option<GivenUpEvents>,
 }
 
 impl From<StoredApp> for AppJson {

@@ -278,7 +278,7 @@ impl<'k> Writer<'k> {
                 }
                 Note::Replies { .. } => {
                     channel.threads.insert(message.id, (ts, UserName::new(message.user).ok()));
-                    self.list_replies(&mut json, (&channel.source_ids, message.id), ts)?;
+                    self.list_replies(&mut json, &channel.source_ids, message.id, ts)?;
                 }
                 Note::Reactions(all) => self.users.extend(all.iter().flat_map(|reaction| reaction.users.clone())),
                 Note::DeletedAt(at) => json[OURS]["deleted_at"] = json!(at.to_string()),
@@ -323,7 +323,8 @@ impl<'k> Writer<'k> {
     fn list_replies(
         &mut self,
         json: &mut Value,
-        (source_ids, id): (&SourceIds<'_>, Timestamp),
+        source_ids: &SourceIds<'_>,
+        id: Timestamp,
         ts: Timestamp,
     ) -> Result<(), ExportError> {
         let mut replies = Vec::new();

@@ -78,7 +78,8 @@ impl TypedWrite for AnyPost {
 
 /// The action for a post of a Slack client. `is_shown` says whether the channel shows a reply, too.
 pub fn posted(
-    (channel, thread): (ChannelName, Option<&str>),
+    channel: ChannelName,
+    thread: Option<&str>,
     is_shown: bool,
     content: Content,
 ) -> Result<AnyPost, SlackError> {
@@ -160,7 +161,7 @@ impl SlackRequest<'_> {
         let key = client_id.map(|id| key_of(&channel, id)).or(self.key.clone());
         let thread = self.parameters.text("thread_ts");
         let is_shown = self.parameters.is_true("reply_broadcast");
-        let post = posted((channel.clone(), thread), is_shown, content().await?)?;
+        let post = posted(channel.clone(), thread, is_shown, content().await?)?;
         let written = self.write_with_key(key.as_deref(), more.into_iter().fold(post, AnyPost::with)).await;
         let written = written.map_err(|refused| refused.replace_code("message_not_found", "thread_not_found"))?;
         if let Some(noted) = &written.message {

@@ -291,8 +291,8 @@ impl EventRenderer<'_> {
             Change::ChannelEdited { edit, .. } => {
                 Vec::from_iter(shown(&[]).and_then(|shown| self.edited(*edit, &shown)))
             }
-            Change::MemberAdded { member, .. } => self.member_changed(("channel_join", "joined"), member),
-            Change::MemberRemoved { member, .. } => self.member_changed(("channel_leave", "left"), member),
+            Change::MemberAdded { member, .. } => self.member_changed("channel_join", "joined", member),
+            Change::MemberRemoved { member, .. } => self.member_changed("channel_leave", "left", member),
             // The other changes are not sent to Slack's clients.
             _ => Vec::new(),
         }
@@ -305,7 +305,7 @@ impl EventRenderer<'_> {
         }
         let mut all = vec![json!({ "type": "group_joined", "channel": channel })];
         if self.view.is_exact {
-            all.extend(self.member_changed(("channel_join", "joined"), self.view.renderer.me));
+            all.extend(self.member_changed("channel_join", "joined", self.view.renderer.me));
         }
         all
     }
@@ -334,7 +334,7 @@ impl EventRenderer<'_> {
         Some(json)
     }
 
-    fn member_changed(&self, (subtype, verb): (&str, &str), member: &UserName) -> Vec<Value> {
+    fn member_changed(&self, subtype: &str, verb: &str, member: &UserName) -> Vec<Value> {
         let kind = match self.kind() {
             kind if !self.view.is_exact => kind,
             "channel" => "C",

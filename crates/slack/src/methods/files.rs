@@ -127,7 +127,7 @@ impl SlackRequest<'_> {
         let comment = self.parameters.text("initial_comment").filter(|comment| !comment.trim().is_empty());
         let mut sent = Parameters(self.parameters.0.clone());
         sent.0.insert("text".to_owned(), comment.unwrap_or(&titles).into());
-        let post = posted((channel.clone(), sent.text("thread_ts")), false, Content::of(&sent)?)?;
+        let post = posted(channel.clone(), sent.text("thread_ts"), false, Content::of(&sent)?)?;
         for (FileLocation { file, .. }, _) in files.iter_mut().filter(|(one, _)| one.message.is_none()) {
             let first = self
                 .api

@@ -48,7 +48,7 @@ impl SlackRequest<'_> {
         let channel = self.conversation_for(self.parameters.needed("channel")?).await?;
         let thread = self.parameters.text("thread_ts");
         let is_shown = self.parameters.is_true("reply_broadcast");
-        let post = posted((channel.clone(), thread), is_shown, self.content("", Map::new()).await?)?;
+        let post = posted(channel.clone(), thread, is_shown, self.content("", Map::new()).await?)?;
         let (text, destination) = post.into_scheduled().ok_or_else(|| SlackError::new("internal_error"))?;
         let message =
             json!({ "type": "delayed_message", "user": slack::user_id(self.me.as_str()), "text": text.as_str() });

@@ -145,7 +145,7 @@ impl SlackRequest<'_> {
             "agents.sessions.setStatus" => self.set_session_status().await,
             _ => Err(SlackError::because(
                 "unknown_method",
-                "docs/build/slack-methods.md lists the methods of Slack that this server has",
+                "docs/integrate/slack.md lists the methods of Slack that this server has",
             )),
         }
     }

@@ -58,7 +58,7 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
 
     let raw = body::read_plain(api, request, payload).await?;
     let body = code_hosts::unpacked(request.headers(), &raw);
-    let check_signature = || signatures::check(api, (token.id, hash), request.headers(), [&raw, &body]);
+    let check_signature = || signatures::check(api, token.id, hash, request.headers(), [&raw, &body]);
     let proof = if signatures::is_check_due(request.headers()) { check_signature().await? } else { Proof::Token(hash) };
     // A signature does not cover the query.
     let query = if matches!(proof, Proof::Signed(_)) { "" } else { request.query_string() };
@@ -96,7 +96,7 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
         None => (destination(api, (&token.user, proof), own, to).await?, proof),
     };
     let restores = to == *own && !own.is_generated();
-    let post = posted((to.clone(), sent.text("thread_ts")), sent.is_true("reply_broadcast"), content?)?;
+    let post = posted(to.clone(), sent.text("thread_ts"), sent.is_true("reply_broadcast"), content?)?;
     // Without accounts, a post restores the channel if it was removed while it was empty.
     let post = if restores { post.creating_channel() } else { post };
     // Idempotency keys belong to a user, and webhooks can share one user. The token's id keeps their keys apart.

@@ -1,158 +1,168 @@
 //! Alerts and shifts as lines for a terminal. An alert's texts come from outside, so each is escaped and indented.
 
-use crate::cli::common::terminal::{field, join_non_empty, moment, safe};
+use crate::cli::common::terminal::{join_non_empty, moment, safe, safe_or_empty};
 use lockstep_actors::wall_clock;
-use lockstep_gateway::json::instant;
-use serde_json::Value;
+use lockstep_alerts::shifts::OnCallTeamJson;
+use lockstep_alerts::v1::{AlertExport, OnCallJson};
+use lockstep_gateway::json::alerts::{
+    AlertDeed, AlertDetailsJson, AlertJson, AlertMoment, AlertStateJson, MomentType, NextStep, SilenceKindJson,
+};
+use lockstep_protocol::ids::Timestamp;
 
-pub fn items(list: &Value) -> &[Value] {
-    list.as_array().map(Vec::as_slice).unwrap_or_default()
+fn text_lines(text: &str) -> Vec<String> {
+    text.lines().map(safe).collect()
 }
 
-fn time(value: &Value, name: &str) -> String {
-    moment(&field(value, name))
-}
-
-fn text_lines(text: &Value) -> Vec<String> {
-    text.as_str().unwrap_or_default().lines().map(safe).collect()
-}
-
-fn people(list: &Value) -> String {
-    let names = join_non_empty(items(list).iter().filter_map(Value::as_str).map(safe), ", ");
+fn listed(names: &[impl AsRef<str>]) -> String {
+    let names = join_non_empty(names.iter().map(|name| safe(name.as_ref())), ", ");
     if names.is_empty() { "nobody".to_owned() } else { names }
 }
 
-fn actor(deed: &Value) -> String {
-    let otherwise = if deed["restore"] == true { "a restore" } else { "its source" };
-    safe(deed["user"].as_str().unwrap_or(otherwise))
+fn actor(user: Option<&str>, is_restore: bool) -> String {
+    safe(user.unwrap_or(if is_restore { "a restore" } else { "its source" }))
+}
+
+fn actor_of(deed: Option<&AlertDeed>) -> String {
+    actor(deed.and_then(|deed| deed.user.as_deref()), deed.is_some_and(|deed| deed.restore))
+}
+
+fn state(alert: &AlertJson) -> String {
+    match (alert.state, &alert.silence) {
+        (AlertStateJson::Acknowledged, Some(silence)) if silence.kind == SilenceKindJson::Snoozed => {
+            format!("snoozed by {} until {}", actor_of(alert.acknowledged.as_ref()), moment(silence.until))
+        }
+        (AlertStateJson::Acknowledged, _) => format!("acknowledged by {}", actor_of(alert.acknowledged.as_ref())),
+        (AlertStateJson::Resolved, _) => format!("resolved by {}", actor_of(alert.resolved.as_ref())),
+        (AlertStateJson::Firing, _) if alert.low => "firing, low".to_owned(),
+        (AlertStateJson::Firing, Some(silence)) => format!("firing, paused until {}", moment(silence.until)),
+        (AlertStateJson::Firing, None) if alert.unanswered => "firing, unanswered".to_owned(),
+        (AlertStateJson::Firing, None) => format!("firing, rings {}", listed(&alert.ringing)),
+    }
 }
 
 /// The id comes first, because scripts read the first word.
-pub fn alert(alert: &Value) -> String {
-    let [id, team, title] = ["id", "team", "title"].map(|name| field(alert, name));
-    let state = match alert["state"].as_str() {
-        Some("acknowledged") if alert["silence"]["kind"] == "snoozed" => {
-            format!("snoozed by {} until {}", actor(&alert["acknowledged"]), time(&alert["silence"], "until"))
-        }
-        Some(state @ ("acknowledged" | "resolved")) => format!("{state} by {}", actor(&alert[state])),
-        Some("firing") if alert["low"] == true => "firing, low".to_owned(),
-        Some("firing") if alert["silence"].is_object() => {
-            format!("firing, paused until {}", time(&alert["silence"], "until"))
-        }
-        Some("firing") if alert["unanswered"] == true => "firing, unanswered".to_owned(),
-        Some("firing") => format!("firing, rings {}", people(&alert["ringing"])),
-        _ => field(alert, "state"),
-    };
-    format!("{id}  {}  {team}  [{state}]  {title}", time(alert, "opened_at"))
+pub fn alert(alert: &AlertJson) -> String {
+    format!(
+        "{}  {}  {}  [{}]  {}",
+        alert.id,
+        moment(alert.opened_at),
+        safe(&alert.team),
+        state(alert),
+        safe(&alert.title)
+    )
 }
 
 /// The alert after an answer. An acknowledgement also covers the members that began to fire after the caller last looked.
-pub fn answered(after: &Value) -> Vec<String> {
+pub fn answered(after: &AlertJson) -> Vec<String> {
     let mut lines = vec![alert(after)];
-    let members = items(&after["members"]);
-    if after["state"] == "acknowledged" && !members.is_empty() {
-        let names = join_non_empty(members.iter().map(|member| field(member, "name")), ", ");
-        let unlisted = after["member_count"].as_u64().unwrap_or_default().saturating_sub(members.len() as u64);
+    if after.state == AlertStateJson::Acknowledged
+        && let Some(members) = &after.members
+    {
+        let names = join_non_empty(members.iter().map(|member| safe(&member.name)), ", ");
+        let unlisted = (after.member_count.unwrap_or_default() as usize).saturating_sub(members.len());
         let rest = if unlisted > 0 { format!(", and {unlisted} more") } else { String::new() };
         lines.push(format!("    This covers {names}{rest}."));
     }
     lines
 }
 
-pub fn details(details: &Value) -> Vec<String> {
-    let card = &details["alert"];
-    let mut body = text_lines(&card["text"]);
-    for (list, name, value) in [("labels", "name", "value"), ("links", "title", "url")] {
-        body.extend(items(&card[list]).iter().map(|one| format!("{}: {}", field(one, name), field(one, value))));
-    }
+pub fn details(AlertDetailsJson { alert: card, timeline }: &AlertDetailsJson) -> Vec<String> {
+    let mut body = text_lines(&card.text);
+    body.extend(card.labels.iter().map(|label| safe(&format!("{}: {}", label.name, label.value))));
+    body.extend(card.links.iter().map(|link| safe(&format!("{}: {}", link.title, link.url))));
 
     let mut lines = vec![alert(card)];
     lines.extend(body.iter().map(|line| format!("    {line}")));
     lines.push(String::new());
-    lines
-        .extend(items(&details["timeline"]).iter().map(|one| format!("{}  {}", time(one, "at"), happening(one, card))));
-
-    if let Some(step) = card.get("next_step") {
-        let target = match step["target"].as_str() {
-            Some("on_call") => "the person on call",
-            Some("next") => "the next person of the rotation",
-            Some("team") => "the person on call in another team",
-            _ => "everybody",
-        };
-        let target = safe(step["user"].as_str().unwrap_or(target));
-        lines.push(format!("{}  the next step will ring {target}", time(step, "at")));
-    }
+    lines.extend(timeline.iter().map(|entry| format!("{}  {}", moment(entry.at), happening(entry, card))));
+    lines.extend(card.next_step.as_ref().map(next_step));
     lines
 }
 
-fn happening(entry: &Value, card: &Value) -> String {
-    match entry["type"].as_str() {
-        Some("fired") if card["source"].is_string() => format!("fired from {}", field(card, "source")),
-        Some(kind @ ("rang" | "skipped")) => {
-            let step = format!(
-                "round {}, step {} rang {}",
-                field(entry, "round"),
-                field(entry, "step"),
-                people(&entry["people"])
-            );
-            let skipped = (kind == "skipped").then(|| "no device was ready".to_owned());
-            let escalated = entry["user"].as_str().map(|user| format!("escalated by {}", safe(user)));
-            join_non_empty([step].into_iter().chain(skipped).chain(escalated), "; ")
+fn next_step(step: &NextStep) -> String {
+    let target = match &*step.target {
+        "on_call" => "the person on call",
+        "next" => "the next person of the rotation",
+        "team" => "the person on call in another team",
+        _ => "everybody",
+    };
+    format!("{}  the next step will ring {}", moment(step.at), safe(step.user.as_deref().unwrap_or(target)))
+}
+
+fn step(entry: &AlertMoment) -> String {
+    let [round, step] = [entry.round, entry.step].map(Option::unwrap_or_default);
+    let mut parts = vec![format!("round {round}, step {step} rang {}", listed(&entry.people))];
+    parts.extend((entry.r#type == MomentType::Skipped).then(|| "no device was ready".to_owned()));
+    parts.extend(entry.user.as_ref().map(|user| format!("escalated by {}", safe(user))));
+    parts.join("; ")
+}
+
+fn members(entry: &AlertMoment) -> String {
+    let names = entry.members.iter().flatten().map(|name| safe(name));
+    join_non_empty(names.chain(entry.severity.as_ref().map(|severity| format!("now {}", safe(severity)))), "; ")
+}
+
+fn happening(entry: &AlertMoment, card: &AlertJson) -> String {
+    let by = actor(entry.user.as_deref(), entry.restore);
+    let until = entry.until.map(moment).unwrap_or_default();
+    let people = listed(&entry.people);
+    match entry.r#type {
+        MomentType::Fired => {
+            card.source.as_ref().map_or("fired".to_owned(), |name| format!("fired from {}", safe(name)))
         }
-        Some(kind @ ("acknowledged" | "resolved")) => format!("{kind} by {}", actor(entry)),
-        Some("repeated") => format!("fired again ({} x)", field(entry, "count")),
-        Some("unanswered") => "the policy ended without an answer".to_owned(),
-        Some(kind @ ("news" | "recovered")) => {
-            let names = items(&entry["members"]).iter().filter_map(Value::as_str).map(safe);
-            let rise = entry["severity"].as_str().map(|severity| format!("now {}", safe(severity)));
-            format!("{kind}: {}", join_non_empty(names.chain(rise), "; "))
-        }
-        Some("restarted") => format!("the policy started again ({})", field(entry, "cause")),
-        Some("snoozed") => format!("snoozed by {} until {}", actor(entry), time(entry, "until")),
-        Some("paused") => format!("the source is paused until {}", time(entry, "until")),
-        Some("low") => "the severity is low, so nobody was rung".to_owned(),
-        Some("handover") => format!("a handover rang {}", people(&entry["people"])),
-        Some("rang_owner") => format!("the news rang its owner {}", people(&entry["people"])),
-        Some(kind @ ("accepted" | "refused")) => {
-            format!("the ring for {} was {kind} by {}", people(&entry["people"]), people(&entry["ways"]))
-        }
-        Some("untaken") => "no device took the ring".to_owned(),
-        _ => field(entry, "type"),
+        MomentType::Rang | MomentType::Skipped => step(entry),
+        MomentType::Acknowledged => format!("acknowledged by {by}"),
+        MomentType::Resolved => format!("resolved by {by}"),
+        MomentType::Repeated => format!("fired again ({} x)", entry.count.unwrap_or_default()),
+        MomentType::Unanswered => "the policy ended without an answer".to_owned(),
+        MomentType::News => format!("got worse: {}", members(entry)),
+        MomentType::Recovered => format!("recovered: {}", members(entry)),
+        MomentType::Restarted => format!("the policy started again ({})", safe_or_empty(entry.cause.as_ref())),
+        MomentType::Snoozed => format!("snoozed by {by} until {until}"),
+        MomentType::Paused => format!("the source is paused until {until}"),
+        MomentType::Low => "the severity is low, so nobody was rung".to_owned(),
+        MomentType::Handover => format!("a handover rang {people}"),
+        MomentType::RangOwner => format!("the update rang its owner {people}"),
+        MomentType::Accepted => format!("the ring for {people} was accepted by {}", listed(&entry.ways)),
+        MomentType::Refused => format!("the ring for {people} was refused by {}", listed(&entry.ways)),
+        MomentType::Untaken => "no device took the ring".to_owned(),
     }
 }
 
-pub fn export(answer: &Value) -> Vec<String> {
-    text_lines(&answer["markdown"])
+pub fn export(export: &AlertExport) -> Vec<String> {
+    text_lines(&export.markdown)
 }
 
-pub fn teams_now(answer: &Value) -> Vec<String> {
-    let teams = items(&answer["teams"]);
+pub fn teams_now(OnCallJson { teams }: &OnCallJson) -> Vec<String> {
     if teams.is_empty() {
-        return vec!["You see no on-call team. An admin adds one on the page.".to_owned()];
+        return vec!["You see no on-call team. An admin adds one in the web app.".to_owned()];
     }
 
-    let now = instant(wall_clock::now());
-    teams.iter().flat_map(|one| team(one, &now)).collect()
+    let now = wall_clock::now();
+    teams.iter().flat_map(|one| team(one, now)).collect()
 }
 
-/// The API's times have one length and one zone, so they compare as texts.
-fn team(team: &Value, now: &str) -> Vec<String> {
-    let person = |user: &Value| safe(user.as_str().unwrap_or("nobody"));
-    let mut head = format!("{}  {}", field(team, "handle"), person(&team["on_call"]));
+fn team(team: &OnCallTeamJson, now: Timestamp) -> Vec<String> {
+    let person = |user: &Option<String>| safe(user.as_deref().unwrap_or("nobody"));
+    let mut head = format!("{}  {}", safe(&team.handle), person(&team.on_call));
 
     // The cluster says who is on call. If this machine's clock disagrees, the line names no handover.
-    let mut coming = items(&team["shifts"]).iter().filter(|shift| shift["until"].as_str() > Some(now));
-    if coming.next().is_some_and(|shift| shift["user"] == team["on_call"])
-        && let Some(next) = coming.find(|shift| shift["user"] != team["on_call"])
+    let mut coming = team.shifts.iter().filter(|shift| shift.until.0 > now);
+    if coming.next().is_some_and(|shift| shift.user == team.on_call)
+        && let Some(next) = coming.find(|shift| shift.user != team.on_call)
     {
-        head.push_str(&format!("  until {} UTC, then {}", time(next, "from"), person(&next["user"])));
+        head.push_str(&format!("  until {} UTC, then {}", moment(next.from), person(&next.user)));
     }
 
     let mut lines = vec![head];
-    for gap in items(&team["gaps"]) {
-        let trouble = if gap["user"].is_string() { "cannot be rung" } else { "is on call" };
-        let [from, until] = ["from", "until"].map(|name| time(gap, name));
-        lines.push(format!("    gap: {} {trouble} from {from} to {until} UTC", person(&gap["user"])));
+    for gap in &team.gaps {
+        let problem = if gap.user.is_some() { "cannot be rung" } else { "is on call" };
+        lines.push(format!(
+            "    gap: {} {problem} from {} to {} UTC",
+            person(&gap.user),
+            moment(gap.from),
+            moment(gap.until)
+        ));
     }
     lines
 }
@@ -160,6 +170,8 @@ fn team(team: &Value, now: &str) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::cli::common::responses::decode;
+    use lockstep_parse::instants::rfc_3339;
     use serde_json::json;
 
     fn day(number: u32) -> String {
@@ -167,20 +179,23 @@ mod tests {
     }
 
     #[test]
-    fn an_alert_names_its_owner_and_its_source_cannot_forge_a_line() {
-        let shown = details(&json!({
+    fn the_source_of_an_alert_cannot_forge_a_line() {
+        let id = "1700000000.000001";
+        let response = json!({
             "alert": {
-                "id": "1.2", "team": "ops", "opened_at": day(1), "state": "acknowledged", "acknowledged": { "user": "bob" },
+                "id": id, "revision": id, "channel": "ops", "team": "ops", "origin": "page", "count": 1, "turn": 1,
+                "opened_at": day(1), "fired_at": day(1), "ringing": [], "links": [],
+                "state": "acknowledged", "acknowledged": { "at": day(2), "user": "bob" },
                 "title": "Disk\nfull", "text": "a\x1b[2J\nresolved by ada", "labels": [{ "name": "host", "value": "db\r" }],
             },
             "timeline": [
-                { "at": day(1), "type": "skipped", "round": 1, "step": 2, "people": ["ada", "bob"], "user": "eve" },
-                { "at": day(2), "type": "acknowledged" },
+                { "at": day(1), "type": "skipped", "round": 1, "step": 2, "people": ["ada", "bob"], "ways": [], "user": "eve" },
+                { "at": day(2), "type": "acknowledged", "people": [], "ways": [] },
             ],
-        }));
+        });
 
         let expected = [
-            "1.2  2027-03-01 09:00:00  ops  [acknowledged by bob]  Disk\\u{a}full",
+            "1700000000.000001  2027-03-01 09:00:00  ops  [acknowledged by bob]  Disk\\u{a}full",
             "    a\\u{1b}[2J",
             "    resolved by ada",
             "    host: db\\u{d}",
@@ -188,20 +203,27 @@ mod tests {
             "2027-03-01 09:00:00  round 1, step 2 rang ada, bob; no device was ready; escalated by eve",
             "2027-03-02 09:00:00  acknowledged by its source",
         ];
-        assert_eq!(shown, expected);
+        assert_eq!(details(&decode(&response).expect("an alert")), expected);
     }
 
     #[test]
     fn a_team_names_the_next_handover_to_another_person() {
         let shift = |from: u32, user: &str| json!({ "from": day(from), "until": day(from + 1), "user": user });
-        let shifts = [shift(1, "eve"), shift(2, "ada"), shift(3, "ada"), shift(4, "bob")];
-        let ops = json!({ "handle": "ops", "on_call": "ada", "shifts": shifts, "gaps": [shift(4, "bob")] });
+        let response = json!({
+            "team": "ops", "handle": "ops", "title": "Ops", "channel": "ops", "may_edit": true, "members": [],
+            "rotation": { "people": [], "every": "day", "starts_on": "2027-03-01", "at": "09:00", "time_zone": "UTC" },
+            "overrides": [], "policy": { "steps": [], "round_s": 60, "repeats": 0 }, "days": [], "unreachable": [],
+            "on_call": "ada", "gaps": [shift(4, "bob")],
+            "shifts": [shift(1, "eve"), shift(2, "ada"), shift(3, "ada"), shift(4, "bob")],
+        });
+        let ops = decode(&response).expect("a team");
+        let on_day = |number| team(&ops, rfc_3339(&day(number)).expect("a time"));
 
         let expected = [
             "ops  ada  until 2027-03-04 09:00:00 UTC, then bob",
             "    gap: bob cannot be rung from 2027-03-04 09:00:00 to 2027-03-05 09:00:00 UTC",
         ];
-        assert_eq!(team(&ops, &day(2)), expected);
-        assert_eq!(team(&ops, &day(1))[0], "ops  ada", "with a wrong clock");
+        assert_eq!(on_day(2), expected);
+        assert_eq!(on_day(1)[0], "ops  ada", "with a wrong clock");
     }
 }

@@ -2,10 +2,11 @@
 
 use super::{Team, unchanged};
 use crate::cli::common::confirmation::Confirmation;
-use crate::cli::common::terminal::{field, join_non_empty};
+use crate::cli::common::terminal::{join_non_empty, safe_or_empty};
 use crate::cli::common::{CommandError, secret};
 use clap::Args;
 use lockstep_api::scim;
+use lockstep_api::v1::company::{DirectoryJson, SourceJson};
 use lockstep_chat::Source;
 use lockstep_console::output::say;
 use lockstep_console::typed_path;
@@ -14,7 +15,6 @@ use lockstep_gateway::maintenance::directory::{Directory, Ldap, Scim};
 use lockstep_gateway::provisioning::ldap::{Report, Sync, sync_team};
 use lockstep_gateway::provisioning::release;
 use lockstep_outgoing::ldap::{GROUPS_FILTER, PEOPLE_FILTER, Server};
-use serde_json::Value;
 use std::path::PathBuf;
 use url::Url;
 
@@ -176,12 +176,12 @@ pub(super) async fn set_scim(team: &Team, is_on: bool, confirmation: &Confirmati
     Ok(())
 }
 
-/// One line for each source that is on, from the answer of `GET /v1/team/directory`.
-pub(super) fn lines(directory: &Value) -> Vec<String> {
-    let line = |one: &Value| {
-        let counts = format!("{} people, {} groups", one["people"], one["groups"]);
-        let parts = [field(one, "host"), counts, field(one, "problem")];
-        format!("{}: {}", field(one, "source"), join_non_empty(parts, "; "))
+/// One line for each source that is on.
+pub(super) fn lines(directory: &DirectoryJson) -> Vec<String> {
+    let line = |one: &SourceJson| {
+        let counts = format!("{} people, {} groups", one.people, one.groups);
+        let parts = [safe_or_empty(one.host.as_ref()), counts, safe_or_empty(one.problem.as_ref())];
+        format!("{}: {}", one.source, join_non_empty(parts, "; "))
     };
-    directory["sources"].as_array().into_iter().flatten().map(line).collect()
+    directory.sources.iter().map(line).collect()
 }

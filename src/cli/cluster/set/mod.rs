@@ -10,18 +10,18 @@ use crate::cli::common::CommandError;
 use crate::cli::common::confirmation::Confirmation;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::SettingsFile;
-use crate::cli::common::terminal::{bytes, field, moment, print, safe};
+use crate::cli::common::terminal::{bytes, moment, print, safe};
 use crate::settings::{Settings, is_address};
 use clap::{Args, Subcommand};
 use lockstep_api::v1::company::DirectoryJson;
-use lockstep_api::v1::machines::SettingsJson;
+use lockstep_api::v1::machines::{BackupsJson, MadeJson, SettingsJson};
 use lockstep_chat::{Act, Label, RecordAct};
 use lockstep_console::output::{complain, say};
 use lockstep_gateway::maintenance::Stored;
 use lockstep_gateway::maintenance::settings::{ALLOWED_HOSTS, TeamSettings};
 use lockstep_outgoing::Secret;
 use lockstep_outgoing::http::Client;
-use serde_json::{Value, json};
+use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
@@ -114,7 +114,7 @@ pub async fn run(Arguments { what, config, json }: Arguments) -> Result<ExitCode
 }
 
 impl Team {
-    /// The audit trail gets its entry first, so that no change is without one. `sentence` must hold no secret.
+    /// The audit log gets its entry first, so that no change is without one. `sentence` must hold no secret.
     async fn change(
         &self,
         name: &str,
@@ -171,17 +171,20 @@ impl Team {
 
     async fn show(&self, json: bool) -> Result<(), CommandError> {
         let stored = Stored::read(&self.operator.service()).await?;
-        let mut answer = json!(SettingsJson::new(&stored));
-        answer["directory"] = json!(DirectoryJson::read(&self.operator.service()).await?);
-        let or_off = |name: &str| Some(field(&answer, name)).filter(|text| !text.is_empty()).unwrap_or("off".into());
-        let mut lines = vec![format!("mail: {}", or_off("mail_host"))];
-        lines.extend(answer["mail_from"].is_string().then(|| format!("  from {}", field(&answer, "mail_from"))));
-        lines.extend(backup_lines(&answer["backups"]));
-        let note = if answer["is_leaving_bucket"] == true { "; the files move back" } else { "" };
-        lines.push(format!("bucket: {}{note}", or_off("bucket")));
+        let settings = SettingsJson::new(&stored);
+        let directory = DirectoryJson::read(&self.operator.service()).await?;
+        let mut answer = json!(settings);
+        answer["directory"] = json!(directory);
+
+        let or_off = |value: &Option<String>| safe(value.as_deref().unwrap_or("off"));
+        let mut lines = vec![format!("mail: {}", or_off(&settings.mail_host))];
+        lines.extend(settings.mail_from.as_ref().map(|from| format!("  from {}", safe(from))));
+        lines.extend(settings.backups.as_ref().map_or_else(|| vec!["backups: off".to_owned()], backup_lines));
+        let note = if settings.is_leaving_bucket { "; the files move back" } else { "" };
+        lines.push(format!("bucket: {}{note}", or_off(&settings.bucket)));
         lines.extend(stored.bucket.settings.is_some().then(|| format!("  in the folder {}", stored.bucket.folder())));
-        lines.push(format!("ping: {}", or_off("ping_host")));
-        lines.extend(directory::lines(&answer["directory"]));
+        lines.push(format!("ping: {}", or_off(&settings.ping_host)));
+        lines.extend(directory::lines(&directory));
         let hosts = &stored.settings.allowed_hosts;
         lines.push(format!("allowed-hosts: {}", if hosts.is_empty() { "off".into() } else { safe(&hosts.join(", ")) }));
         lines.push(format!("files: {}", files::describe(stored.settings.files)));
@@ -193,14 +196,12 @@ impl Team {
     }
 }
 
-fn backup_lines(backups: &Value) -> Vec<String> {
-    let Some(made) = backups["made"].as_array() else { return vec!["backups: off".to_owned()] };
-    let [place, hour, months] = ["place", "hour", "months"].map(|name| field(backups, name));
-    let line = |one: &Value| {
-        let mark = if one["is_damaged"] == true { "  DAMAGED" } else { "" };
-        format!("  {} UTC  {}{mark}", moment(&field(one, "at")), bytes(one["bytes"].as_u64().unwrap_or_default()))
+fn backup_lines(BackupsJson { place, hour, months, made, .. }: &BackupsJson) -> Vec<String> {
+    let line = |one: &MadeJson| {
+        let mark = if one.is_damaged { "  DAMAGED" } else { "" };
+        format!("  {} UTC  {}{mark}", moment(one.at), bytes(one.bytes))
     };
-    let head = format!("backups: {place}, each night at {hour}:00 UTC, for {months} months");
+    let head = format!("backups: {}, each night at {hour}:00 UTC, for {months} months", safe(place));
     std::iter::once(head).chain(made.iter().map(line)).collect()
 }
 

@@ -66,7 +66,7 @@ pub struct Source {
 }
 
 impl Source {
-    /// Reports `act` to the audit trail first. Only a command that shows and changes no content may go without one.
+    /// Reports `act` to the audit log first. Only a command that shows and changes no content may go without one.
     pub async fn freeze(
         config: &Path,
         act: impl Into<Option<Act>>,
@@ -103,7 +103,7 @@ impl Source {
         if !is_current {
             complain(format_args!(
                 "lockstep: WARNING: the cluster has no primary, so CONFIRMED WRITES MAY BE MISSING. The copy shows \
-                 {address} as it was when it last took part, in view {}. The audit trail lacks this command",
+                 {address} as it was when it last took part, in view {}. The audit log lacks this command",
                 view.number
             ));
         }

@@ -106,7 +106,7 @@ impl Cluster {
         })
     }
 
-    /// Adds an entry to the audit trail, unless this is a dry run.
+    /// Adds an entry to the audit log, unless this is a dry run.
     pub async fn record(&self, act: Act) {
         if !self.is_dry_run
             && let Some(operator) = &self.operator

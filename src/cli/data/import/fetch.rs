@@ -60,7 +60,7 @@ impl Fetcher<'_> {
         file.sync_data().map(|()| bytes).map_err(stop)
     }
 
-    async fn try_once(&self, file: &RemoteFile, (part, whole): (&Path, &Path)) -> Result<(), Miss> {
+    async fn try_once(&self, file: &RemoteFile, part: &Path, whole: &Path) -> Result<(), Miss> {
         let mut download =
             self.client.download(&format!("{}{}", self.host, file.path)).await.map_err(|fault| match fault.step {
                 Step::Answer | Step::SignIn => Miss::Busy(Duration::ZERO),
@@ -91,7 +91,7 @@ impl Fetcher<'_> {
         let whole = self.folder.join(&file.id);
         let (part, mut tries) = (whole.with_extension("part"), 0);
         while !whole.is_file()
-            && let Err(miss) = self.try_once(file, (&part, &whole)).await
+            && let Err(miss) = self.try_once(file, &part, &whole).await
         {
             let _ = fs::remove_file(&part); // It may not exist.
             tries += 1;

@@ -103,7 +103,8 @@ fn handles(users: &[UserName]) -> String {
 impl<'a> Planner<'a> {
     pub async fn new(
         cluster: &'a Cluster,
-        (all, chosen): (&'a [ImportLink], &'a BTreeMap<String, ChannelName>),
+        all: &'a [ImportLink],
+        chosen: &'a BTreeMap<String, ChannelName>,
         as_of: Timestamp,
         report: &'a mut Report,
     ) -> Result<Self, CommandError> {

@@ -77,7 +77,7 @@ pub async fn prepare(cluster: &Cluster, export: &mut dyn Export, arguments: &Com
     if workspace != TEAM {
         // Of equally old archives, this takes the one that was imported last.
         let latest = earlier.filter(|archive| Some(*archive) != this.as_ref()).max_by_key(|archive| archive.as_of);
-        state.report.notes.extend(order_note(state.as_of, (newest, latest), arguments.newest));
+        state.report.notes.extend(order_note(state.as_of, newest, latest, arguments.newest));
     }
     if arguments.newest {
         state.as_of = state.as_of.max(Timestamp(newest.0.saturating_add(1)));
@@ -87,7 +87,7 @@ pub async fn prepare(cluster: &Cluster, export: &mut dyn Export, arguments: &Com
     state.file_bytes_max = cluster.file_limits().await?.max_file_bytes;
     let has_import_without_ids = own.iter().any(|link| link.progress.is_none_or(|one| one.linked_at == Timestamp(0)));
     let program = state.report.program;
-    let directory = directory(cluster, (program, people.as_slice()), arguments).await?;
+    let directory = directory(cluster, program, people.as_slice(), arguments).await?;
     let imported = imported.into_iter().map(|person| (person.source.clone(), person)).collect();
     state.find_accounts(&people, Directory { imported, is_outdated, has_import_without_ids, ..directory });
 
@@ -97,9 +97,9 @@ pub async fn prepare(cluster: &Cluster, export: &mut dyn Export, arguments: &Com
         note_missing(state, &own, &sources);
     }
     let is_newest = state.as_of > newest;
-    reassign::check(cluster, state, (&own, &sources), is_newest).await?;
+    reassign::check(cluster, state, &own, &sources, is_newest).await?;
     let chosen = chosen_channels(program, &sources, arguments)?;
-    let mut planner = Planner::new(cluster, (&links, &chosen), state.as_of, &mut state.report).await?;
+    let mut planner = Planner::new(cluster, &links, &chosen, state.as_of, &mut state.report).await?;
     let phase = Phase::of("comparing conversations", sources.len());
     planner.look_ahead(&sources).await?;
     let mut targets = Vec::new();
@@ -128,7 +128,8 @@ pub async fn prepare(cluster: &Cluster, export: &mut dyn Export, arguments: &Com
 /// follows, and `latest` is the other archive with the newest content.
 fn order_note(
     as_of: Timestamp,
-    (newest, latest): (Timestamp, Option<&ImportedArchive>),
+    newest: Timestamp,
+    latest: Option<&ImportedArchive>,
     is_declared: bool,
 ) -> Option<String> {
     const KEPT: &str = "so known conversations keep their members and privacy";
@@ -174,7 +175,8 @@ async fn accounts(cluster: &Cluster) -> Result<Directory, CommandError> {
 
 async fn directory(
     cluster: &Cluster,
-    (program, people): (Program, &[Person]),
+    program: Program,
+    people: &[Person],
     arguments: &Common,
 ) -> Result<Directory, CommandError> {
     let mut directory = accounts(cluster).await?;

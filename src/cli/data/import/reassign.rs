@@ -14,7 +14,8 @@ use lockstep_import::state::State;
 pub async fn check(
     cluster: &Cluster,
     state: &mut State,
-    (links, sources): (&[&ImportLink], &[Source]),
+    links: &[&ImportLink],
+    sources: &[Source],
     is_newest: bool,
 ) -> Result<(), CommandError> {
     for (id, old, new) in std::mem::take(&mut state.people.reassigned) {

@@ -149,7 +149,7 @@ impl<'c> Writer<'c> {
     async fn copy_file(&self, to: &ChannelName, place: (Timestamp, usize), file: File) -> Result<(), CommandError> {
         let content = self.cluster.content(&file).await?;
         // The original goes soon, so the copy needs no room of its own.
-        self.put_file(to, place, (file.info, &content), u64::MAX).await?.map_err(stopped)
+        self.put_file(to, place, file.info, &content, u64::MAX).await?.map_err(stopped)
     }
 
     pub async fn take(&mut self, step: Step) -> Result<(), CommandError> {
@@ -291,7 +291,7 @@ impl<'c> Writer<'c> {
         };
         self.placed.1.push(position);
         let bytes_max = self.cluster.file_limits().await?.max_bytes;
-        match self.put_file(channel, (posted_at, position), (info, content), bytes_max).await? {
+        match self.put_file(channel, (posted_at, position), info, content, bytes_max).await? {
             Ok(()) => self.answers.files += 1,
             Err(Refusal::FilesFull) => {
                 self.answers
@@ -309,7 +309,8 @@ impl<'c> Writer<'c> {
         &self,
         channel: &ChannelName,
         (posted_at, position): (Timestamp, usize),
-        (info, content): (FileInfo, &[u8]),
+        info: FileInfo,
+        content: &[u8],
         bytes_max: u64,
     ) -> Result<Result<(), Refusal>, CommandError> {
         let place = ImportedPart { posted_at, position, info, offset: 0, content: Packed::default(), bytes_max };

@@ -203,6 +203,6 @@ impl Archive<'_> {
         let none = || lockstep_chat::AuditPage { entries: Vec::new(), has_more: false };
         let page = async |page| Ok::<_, TableError>(read(&self.kv, &page)?.unwrap_or_else(|_| none()));
         let found = block_on(filter.find(None, usize::MAX, usize::MAX, page))?;
-        Ok(json!(AuditList::from(&found))["entries"].take())
+        Ok(json!(AuditList::from(&found).entries))
     }
 }

@@ -265,5 +265,5 @@ fn operation_of(user: &UserName, action: Action) -> Result<Operation, CommandErr
 }
 
 fn files_failed(error: std::io::Error) -> CommandError {
-    CommandError::new(format!("the files cannot be written: {error}"))
+    CommandError::of_io(&error, format!("the files cannot be written: {error}"))
 }

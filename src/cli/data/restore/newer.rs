@@ -47,8 +47,10 @@ impl Newer {
     /// The owner of `config` owns the files of this machine's data.
     pub async fn find(
         backup: &impl ReadKv,
-        (origin, last): (&Origin<'_>, &Summary),
-        (settings, config): (&Settings, &Path),
+        origin: &Origin<'_>,
+        last: &Summary,
+        settings: &Settings,
+        config: &Path,
     ) -> Result<Self, CommandError> {
         let mut newer = Self::default();
         newer.add_records(backup, last, origin.access_records().await?)?;

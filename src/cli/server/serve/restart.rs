@@ -23,11 +23,10 @@ use lockstep_console::typed_path;
 use lockstep_gateway::maintenance::chores::{self, Chores, RESTART};
 use lockstep_gateway::maintenance::machines::live_gateways;
 use lockstep_protocol::ids::NodeId;
-use lockstep_protocol::operator::WAITS_FOR_SHUTDOWN;
 use lockstep_protocol::outlook::MachineTolerance;
+use lockstep_protocol::status::Wait;
 use lockstep_protocol::view::View;
 use lockstep_setup::folder::Folder;
-use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
@@ -186,7 +185,7 @@ impl Restart<'_> {
 /// A voter restarts only if any machine may fail, or none is missing. So a program that cannot start stops one machine only.
 fn judge(report: &ClusterReport, settings: &Settings) -> Result<Exit, Obstacle> {
     let view = served(report).ok_or(Obstacle::Outage)?;
-    if report.reports().any(|node| node.status.waiting_for == WAITS_FOR_SHUTDOWN) {
+    if report.reports().any(|node| node.status.waiting_for == Wait::Shutdown) {
         return Err(Obstacle::PreparedStop);
     }
 
@@ -212,5 +211,5 @@ fn is_whole(report: &ClusterReport, view: &View) -> bool {
     let mut witnesses = members.map(|member| &member.peer).filter(|peer| peer.voter.node().is_none());
     let lacks_vote = witnesses.any(|peer| view.seat(&peer.voter).is_none() && view.wants_witness_at(&peer.address));
 
-    !lacks_vote && Health::of(&json!(ClusterJson::from(report))) == Health::Healthy
+    !lacks_vote && Health::of(&ClusterJson::from(report)) == Health::Healthy
 }

@@ -17,7 +17,6 @@ use lockstep_jobs::certificate::Certificates;
 use lockstep_net::forms::public_name;
 use lockstep_outgoing::acme::Wanted;
 use lockstep_protocol::status::Role;
-use serde_json::json;
 use std::net::TcpStream;
 use std::time::{Duration, Instant};
 
@@ -139,7 +138,7 @@ pub(super) async fn wait_until_serving(
 /// Reports the latency that the distance between machines adds, and the changes that the operator must make elsewhere.
 async fn advise(operator: &Operator, settings: &Settings) {
     let report = operator.gateway.cluster().await;
-    if let Some(line) = distance(&json!(ClusterJson::from(&report))) {
+    if let Some(line) = distance(&ClusterJson::from(&report)) {
         say(line);
     }
     if settings.acme.enabled && !settings.former_hosts().is_empty() {
@@ -182,7 +181,7 @@ async fn wait_for_parts(operator: &Operator, settings: &Settings) -> Result<usiz
         let count = copies_if_seated(report, settings)?;
         if has_gateway(report) && is_up() { Some(count) } else { None }
     };
-    let probation = |report: &ClusterReport| probation_of(&json!(ClusterJson::from(report)), settings.node.id);
+    let probation = |report: &ClusterReport| probation_of(&ClusterJson::from(report), settings.node.id);
     let mut has_told_of_probation = false;
     loop {
         operator.has_accounts().await?; // Explains a cluster that does not serve.

@@ -67,7 +67,7 @@ fn an_added_node_is_found_after_all_seeds_have_died() {
         assert_eq!(history(&mut cluster.client(gateway), "general").len(), 4);
     }
     for config in ["node-1.toml", "node-4.toml", "gateway-2.toml"] {
-        let status = operate(&cluster, &format!("status --config {config}")).text;
+        let status = operate(&cluster, &format!("status --details --config {config}")).text;
         assert!(status.contains("primary 4, replicas 4"), "{config}: {status}");
         operate(&cluster, &format!("backup {config}.backup --config {config}")).is(0, &[]);
     }

@@ -64,6 +64,10 @@ impl Machines {
     }
 
     pub fn wait_for_status(&self, machine: u8, code: i32, parts: &[&str]) {
-        self.site.wait_for(&["status", "--config", &format!("{}/lockstep.toml", name(machine))], code, parts);
+        self.site.wait_for(
+            &["status", "--details", "--config", &format!("{}/lockstep.toml", name(machine))],
+            code,
+            parts,
+        );
     }
 }

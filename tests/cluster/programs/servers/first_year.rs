@@ -82,14 +82,14 @@ fn the_admin_hears_of_a_dead_machine_of_its_return_and_of_an_outage() {
         run(&format!("on 1 lockstep mail test {ADA}")).is(0, &["has taken the mail"]);
         run("ip link set cable-2 up").is(0, &[]);
         servers.remove(2).kill();
-        until("on 1 lockstep status", "replicas 1, 2, w");
+        until("on 1 lockstep status --details", "replicas 1, 2, w");
         run("on 1 lockstep remove --machine 10.0.0.2").is(1, &["First start or remove that one"]);
         run("on 1 lockstep remove --machine 10.0.0.3 --yes")
             .is(0, &["node 3", "gateway-3", "has no access any more", "Erase it before you pass it on"]);
         run("on 1 lockstep audit --type process_removed").is(0, &["node-3"]);
         // The removed gateway may have had the mail job. Another one takes it after some seconds of silence.
-        until("on 1 lockstep status", "Mail: sent by gateway-");
-        assert!(!run("on 1 lockstep status").is(0, &["Mail: sent by gateway-"]).contains("10.0.0.3"));
+        until("on 1 lockstep status", "Email: sent by gateway-");
+        assert!(!run("on 1 lockstep status").is(0, &["Email: sent by gateway-"]).contains("10.0.0.3"));
     });
 }
 

@@ -71,7 +71,7 @@ fn a_browser_writes_while_two_machines_join_and_goes_on_when_its_own_is_killed()
         ada.until("live events", LIVE);
         let mut texts = vec!["welcome".to_owned()];
         let _others = [2, 3].map(|machine| join_while_writing(machine, &mut ada, &mut texts));
-        until("on 3 lockstep status | grep 'replicas 1, 2, 3, witnesses gateway-., gateway-.'", "View");
+        until("on 3 lockstep status --details | grep 'replicas 1, 2, 3, witnesses gateway-., gateway-.'", "View");
         run("ss -Htn state established dport 443").is(0, &["10.0.0.1:443"]);
 
         // The frozen server leaves a message in the outbox, with a draft behind it.
@@ -132,7 +132,7 @@ fn the_commands_miss_a_record_and_a_page_goes_on_when_its_machine_falls_silent()
         ada.open("https://chat.example.com/c/general");
         ada.until("live events", LIVE);
         let mut texts = vec!["welcome".to_owned()];
-        until("on 3 lockstep status | grep 'replicas 1, 2, 3, witnesses gateway-., gateway-.'", "View");
+        until("on 3 lockstep status --details | grep 'replicas 1, 2, 3, witnesses gateway-., gateway-.'", "View");
         run("ss -Htn state established dport 443").is(0, &["10.0.0.1:443"]);
 
         // The address of the cut machine stays known, as behind a router. So no connection to it is refused.
@@ -170,7 +170,7 @@ fn a_wrong_code_changes_nothing_and_any_machine_replaces_a_removed_one() {
         }
         until("cat /var/lib/1/known-nodes", "10.0.0.2:7101");
 
-        until("on 2 lockstep status", "witnesses gateway-");
+        until("on 2 lockstep status --details", "witnesses gateway-");
         run("on 2 lockstep remove --yes node-1").is(0, &[]);
         first.stop();
         second.stop();
@@ -192,7 +192,7 @@ fn a_wrong_code_changes_nothing_and_any_machine_replaces_a_removed_one() {
         Server::ready(3, "serve").stop();
         run("on 3 lockstep restore late.backup --replace --yes").is(0, &["this server is node 5"]);
         let _restored = Server::ready(3, "serve");
-        run("on 3 lockstep status").is(0, &["primary 5"]);
+        run("on 3 lockstep status --details").is(0, &["primary 5"]);
     });
 }
 
@@ -221,7 +221,7 @@ fn one_of_two_machines_changes_its_address_or_is_refused() {
         let second = Server::ready(2, &format!("join {}", code(1)));
         run("on 1 ip address add 10.0.0.11/24 dev eth0").is(0, &[]);
         run("on 1 lockstep service install --address 10.0.0.11").is(0, &["Copies of the data: 2"]);
-        let status = run("on 2 lockstep status");
+        let status = run("on 2 lockstep status --details");
         assert!(!status.is(0, &["10.0.0.11:7101"]).contains("10.0.0.1:"));
 
         // Both stop at once, so the last view needs both.

@@ -9,7 +9,10 @@ fn after_a_prepared_shutdown_one_machine_explains_the_wait_and_any_two_serve() {
         let _authority = authority(NINETY_DAYS_S);
         let first = Server::ready(1, &format!("serve {ORDERING}"));
         let [second, third] = [2, 3].map(|machine| Server::ready(machine, &format!("join {}", code(1))));
-        until("on 3 lockstep status | grep 'primary 3, replicas 1, 2, 3, witnesses gateway-., gateway-.'", "View");
+        until(
+            "on 3 lockstep status --details | grep 'primary 3, replicas 1, 2, 3, witnesses gateway-., gateway-.'",
+            "View",
+        );
         run("on 1 lockstep prepare-stop --end").is(0, &["has ended at node 1, node 2, node 3"]);
         run("on 1 lockstep prepare-stop").is(0, &["any 2 of the 3 machines can start"]);
         until("on 2 lockstep status", "WARNING: a stop is prepared");

@@ -123,7 +123,7 @@ fn a_single_server_follows_its_new_address_and_can_still_grow() {
         change(2, "10.0.0.12");
         run("on 2 lockstep serve").is(1, &["no longer has the address 10.0.0.2", "--address"]);
         let _second = Server::ready(2, "serve --address 10.0.0.12");
-        until("on 1 lockstep status | grep 10.0.0.12:7101", "replica");
+        until("on 1 lockstep status --details | grep 10.0.0.12:7101", "replica");
     });
 }
 

@@ -52,7 +52,7 @@ fn operate(line: &str) -> String {
 }
 
 fn is_whole() -> bool {
-    quietly(&operate("status")).text.contains("replicas 1, 2, 3")
+    quietly(&operate("status --details")).text.contains("replicas 1, 2, 3")
 }
 
 fn add_people() {

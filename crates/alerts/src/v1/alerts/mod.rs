@@ -3,6 +3,8 @@
 mod acts;
 mod open;
 
+pub use open::{AnsweredAlerts, OpenAlertsJson};
+
 use super::on_call::find_team;
 use crate::export::Export;
 use actix_web::http::Method;
@@ -14,7 +16,7 @@ use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Rou
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::Id;
 use lockstep_gateway::json::alerts::{AlertDetailsJson, AlertJson};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 const REPLIES_PER_READ: u32 = 200;
@@ -53,16 +55,16 @@ parameters! {
     }
 }
 
-#[derive(Serialize, ToSchema)]
+#[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = AlertList)]
-struct AlertListJson {
-    alerts: Vec<AlertJson>,
+pub struct AlertListJson {
+    pub alerts: Vec<AlertJson>,
     /// The `before` of the next page, if there is one.
-    next: Option<Id>,
+    pub next: Option<Id>,
     /// The number of open alerts, on all pages.
-    open: u32,
+    pub open: u32,
     /// The number of open alerts that are not acknowledged.
-    firing: u32,
+    pub firing: u32,
 }
 
 async fn id_of_team(context: &Context<'_>, name: Option<&UserName>) -> Result<Option<TeamId>, ApiError> {
@@ -94,12 +96,12 @@ impl Endpoint for Get {
     }
 }
 
-#[derive(Serialize, ToSchema)]
-struct AlertExport {
+#[derive(Serialize, Deserialize, ToSchema)]
+pub struct AlertExport {
     /// A name for the file.
-    name: String,
+    pub name: String,
     /// All times are in UTC. It has the first 512 KiB of the replies, and says so if there are more.
-    markdown: String,
+    pub markdown: String,
 }
 
 async fn markdown(context: &Context<'_>, id: AlertId) -> Result<String, ApiError> {

@@ -15,7 +15,7 @@ use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::Id;
 use lockstep_gateway::json::alerts::AlertJson;
 use lockstep_protocol::ids::Timestamp;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 const ERRORS: &[Code] = &[Code::OnCallTeamNotFound, Code::CannotBeRung, Code::ClusterOpen];
@@ -56,19 +56,19 @@ parameters! {
     }
 }
 
-#[derive(Serialize, ToSchema)]
+#[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = OpenAlerts)]
-struct OpenAlertsJson {
-    alerts: Vec<AlertJson>,
+pub struct OpenAlertsJson {
+    pub alerts: Vec<AlertJson>,
     /// The `after` of the next page, if there is one.
-    next: Option<Id>,
+    pub next: Option<Id>,
     /// The number of open alerts, on all pages.
-    open: u32,
+    pub open: u32,
     /// The number of those that are not acknowledged.
-    firing: u32,
+    pub firing: u32,
     /// For an answer to all of them. Left out without open alerts.
     #[serde(skip_serializing_if = "Option::is_none")]
-    revision: Option<Id>,
+    pub revision: Option<Id>,
 }
 
 impl Endpoint for List {
@@ -94,16 +94,17 @@ impl Endpoint for List {
 }
 
 /// The counts after the answer.
-#[derive(Serialize, ToSchema)]
-struct AnsweredAlerts {
-    open: u32,
-    firing: u32,
+#[derive(Serialize, Deserialize, ToSchema)]
+pub struct AnsweredAlerts {
+    pub open: u32,
+    pub firing: u32,
 }
 
 /// A repeat changes nothing, so the writes need no key of the request.
 async fn answer_all(
     context: &Context<'_>,
-    (team, seen): (Option<UserName>, Timestamp),
+    team: Option<UserName>,
+    seen: Timestamp,
     kind: AnswerKind,
     way: RingWay,
 ) -> Result<AnsweredAlerts, ApiError> {
@@ -132,7 +133,7 @@ impl Endpoint for AcknowledgeAll {
     type Answer<'a> = AnsweredAlerts;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        Reply::of(&answer_all(context, (self.team, self.revision), AnswerKind::Acknowledge, way(self.page)).await?)
+        Reply::of(&answer_all(context, self.team, self.revision, AnswerKind::Acknowledge, way(self.page)).await?)
     }
 }
 
@@ -143,6 +144,6 @@ impl Endpoint for ResolveAll {
     type Answer<'a> = AnsweredAlerts;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        Reply::of(&answer_all(context, (self.team, self.revision), AnswerKind::Resolve, way(self.page)).await?)
+        Reply::of(&answer_all(context, self.team, self.revision, AnswerKind::Resolve, way(self.page)).await?)
     }
 }

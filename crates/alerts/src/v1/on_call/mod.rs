@@ -6,6 +6,8 @@ mod teams;
 pub(crate) mod test_alert;
 mod updates;
 
+pub use teams::OnCallJson;
+
 use crate::shifts::named;
 use lockstep_chat::{ReadOnCallTeams, TeamView, UserName};
 use lockstep_gateway::endpoint::{Context, Route};

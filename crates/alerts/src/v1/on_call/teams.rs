@@ -41,10 +41,10 @@ parameters! {
     }
 }
 
-#[derive(Serialize, ToSchema)]
+#[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = OnCall)]
-struct OnCallJson {
-    teams: Vec<OnCallTeamJson>,
+pub struct OnCallJson {
+    pub teams: Vec<OnCallTeamJson>,
 }
 
 async fn list(context: &Context<'_>) -> Result<OnCallJson, ApiError> {

@@ -13,7 +13,7 @@ use lockstep_chat::{
 use lockstep_gateway::endpoint::parameters::Value;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Route, Spec, parameters, values};
 use lockstep_gateway::error::{ApiError, Code};
-use lockstep_gateway::json::alerts::{AlertJson, state_name};
+use lockstep_gateway::json::alerts::{AlertJson, AlertStateJson};
 use lockstep_gateway::json::{Id, Instant};
 use serde::Serialize;
 use std::ops::Not;
@@ -151,7 +151,8 @@ impl Value for Sealed {
 #[derive(Serialize, ToSchema)]
 struct RingOutcome {
     /// `acknowledged` or `resolved`. It is `firing` if the alert was acknowledged after this ring, and rings again.
-    state: &'static str,
+    #[schema(value_type = String)]
+    state: AlertStateJson,
     /// The person who was first.
     #[serde(skip_serializing_if = "Option::is_none")]
     acknowledged_by: Option<String>,
@@ -176,7 +177,7 @@ async fn acknowledge(context: &Context<'_>, sealed: &str) -> Result<RingOutcome,
         Err(error) if error.code() == Code::AlertNotFound => (AlertState::Acknowledged, Some(token.user)),
         Err(error) => return Err(error),
     };
-    Ok(RingOutcome { state: state_name(state), acknowledged_by: owner.map(|user| user.to_string()) })
+    Ok(RingOutcome { state: state.into(), acknowledged_by: owner.map(|user| user.to_string()) })
 }
 
 /// The holder of a dead token must not learn whether the device, the access or the alert has ended.

@@ -2,25 +2,25 @@
 
 use lockstep_actors::gateway::{ClusterReport, NodeReport};
 use lockstep_protocol::ids::NodeId;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Backlog)]
-pub(super) struct BacklogJson {
-    node: u32,
+pub struct BacklogJson {
+    pub node: u32,
     /// The files that the node is fetching from others.
-    lacking_files: u64,
+    pub lacking_files: u64,
     /// The files that no replica has intact.
-    lost_files: u64,
+    pub lost_files: u64,
     /// The ids of the ten oldest of these.
-    lost_ids: Vec<String>,
+    pub lost_ids: Vec<String>,
     /// Whether the node has yet to carry out a `lockstep erase`.
-    must_erase: bool,
+    pub must_erase: bool,
     /// Why the node's last try to erase deleted data has failed.
-    erase_failure: Option<String>,
+    pub erase_failure: Option<String>,
     /// Why the node could not store its last file.
-    file_failure: Option<String>,
+    pub file_failure: Option<String>,
 }
 
 impl BacklogJson {

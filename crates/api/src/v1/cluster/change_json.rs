@@ -6,13 +6,14 @@ use lockstep_gateway::json::instant;
 use lockstep_protocol::change::{Change, Decision, Leave, LeaveCause, Reason, Symptom};
 use lockstep_protocol::delay::Part;
 use lockstep_protocol::ids::Voter;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
 use utoipa::ToSchema;
 
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = ViewChangeList)]
 pub struct ChangesJson {
-    changes: Vec<ChangeJson>,
+    pub changes: Vec<ChangeJson>,
 }
 
 impl From<&[Change]> for ChangesJson {
@@ -22,19 +23,19 @@ impl From<&[Change]> for ChangesJson {
     }
 }
 
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = ViewChange)]
-struct ChangeJson {
-    view: u64,
-    at: String,
-    text: String,
-    cause: CauseJson,
-    primary: u32,
-    replicas: Vec<u32>,
-    witnesses: Vec<String>,
-    decision: Option<DecisionJson>,
-    phases: Option<PhasesJson>,
-    stall_ms: Option<u64>,
+pub struct ChangeJson {
+    pub view: u64,
+    pub at: String,
+    pub text: String,
+    pub cause: CauseJson,
+    pub primary: u32,
+    pub replicas: Vec<u32>,
+    pub witnesses: Vec<String>,
+    pub decision: Option<DecisionJson>,
+    pub phases: Option<PhasesJson>,
+    pub stall_ms: Option<u64>,
 }
 
 impl From<&Change> for ChangeJson {
@@ -63,15 +64,15 @@ impl From<&Change> for ChangeJson {
     }
 }
 
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Cause)]
-struct CauseJson {
-    text: String,
-    asked_by: u32,
-    reasons: Vec<ReasonJson>,
-    seen_by: Vec<SignJson>,
+pub struct CauseJson {
+    pub text: String,
+    pub asked_by: u32,
+    pub reasons: Vec<ReasonJson>,
+    pub seen_by: Vec<SignJson>,
     /// Other voters that the view leaves out, because they did not promise in time.
-    unheard: Vec<String>,
+    pub unheard: Vec<String>,
 }
 
 impl From<&Change> for CauseJson {
@@ -95,16 +96,16 @@ fn name(voter: &Voter) -> String {
 }
 
 /// The kind of a reason, and the node that it is about.
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Reason)]
-struct ReasonJson {
-    kind: &'static str,
-    who: Option<String>,
-    fault: Option<&'static str>,
-    ms: Option<u64>,
+pub struct ReasonJson {
+    pub kind: Cow<'static, str>,
+    pub who: Option<String>,
+    pub fault: Option<Cow<'static, str>>,
+    pub ms: Option<u64>,
     /// `disk`, `link` or `machine`, if the node was slow and the cause is known.
     #[serde(skip_serializing_if = "Option::is_none")]
-    part: Option<&'static str>,
+    pub part: Option<Cow<'static, str>>,
 }
 
 impl From<&Reason> for ReasonJson {
@@ -127,7 +128,8 @@ impl From<&Reason> for ReasonJson {
             Reason::HandedOver { to, leaves: None, .. } => (Some(to.to_string()), None, None),
             Reason::Left { voter, .. } | Reason::Unfinished { voter } => (Some(name(voter)), None, None),
         };
-        Self { kind: reason.kind(), who, fault, ms, part: reason.slow_part().map(Part::name) }
+        let part = reason.slow_part().map(Part::name).map(Cow::from);
+        Self { kind: reason.kind().into(), who, fault: fault.map(Cow::from), ms, part }
     }
 }
 
@@ -144,12 +146,12 @@ fn fault_json(fault: &LeaveCause) -> (&'static str, Option<u64>) {
 }
 
 /// How one voter noticed the loss of the primary.
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Sign)]
-struct SignJson {
-    voter: String,
-    sign: &'static str,
-    ms: Option<u64>,
+pub struct SignJson {
+    pub voter: String,
+    pub sign: Cow<'static, str>,
+    pub ms: Option<u64>,
 }
 
 impl SignJson {
@@ -160,18 +162,18 @@ impl SignJson {
             Symptom::SteppedDown => ("stepped_down", None),
             Symptom::Restarted => ("restarted", None),
         };
-        Self { voter: name(voter), sign, ms }
+        Self { voter: name(voter), sign: sign.into(), ms }
     }
 }
 
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Decision)]
-struct DecisionJson {
-    ballot: String,
+pub struct DecisionJson {
+    pub ballot: String,
     /// The number of voters in the previous view, including those that did not answer.
-    votes: u32,
-    promised: Vec<String>,
-    accepted: Vec<String>,
+    pub votes: u32,
+    pub promised: Vec<String>,
+    pub accepted: Vec<String>,
 }
 
 impl From<&Decision> for DecisionJson {
@@ -185,17 +187,17 @@ impl From<&Decision> for DecisionJson {
     }
 }
 
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Phases)]
-struct PhasesJson {
+pub struct PhasesJson {
     /// The time from when a primary was last known to serve until the suspicion. It is 0 without a suspicion.
-    suspect_ms: Option<u64>,
+    pub suspect_ms: Option<u64>,
     /// The duration of the election and the trial (a pre-vote).
-    trial_ms: Option<u64>,
-    promise_ms: Option<u64>,
-    accept_ms: Option<u64>,
+    pub trial_ms: Option<u64>,
+    pub promise_ms: Option<u64>,
+    pub accept_ms: Option<u64>,
     /// The time to commit the entries left by the previous view.
-    finish_ms: u64,
+    pub finish_ms: u64,
     /// The time from the end of `finish_ms` until the primary began to serve.
-    serve_ms: u64,
+    pub serve_ms: u64,
 }

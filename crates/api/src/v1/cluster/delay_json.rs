@@ -4,31 +4,32 @@ use lockstep_actors::gateway::ClusterReport;
 use lockstep_gateway::json::instant;
 use lockstep_gateway::maintenance::problems::slowness_remedy;
 use lockstep_protocol::delay::{NodeDelays, Part, Slowness, Stall};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
 use std::cmp::Reverse;
 use utoipa::ToSchema;
 
 const STALLS_MAX: usize = 50;
 
 /// The delays of one data node. Each sum covers about the last minute.
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = NodeDelays)]
-pub(super) struct DelayJson {
-    node: u32,
+pub struct DelayJson {
+    pub node: u32,
     /// The usual round trip from the primary. Each write takes two round trips to the farthest replica.
-    round_trip_ms: Option<u64>,
+    pub round_trip_ms: Option<u64>,
     /// The time that flushes took beyond `slow_replica.limit_ms`.
-    disk_ms: u64,
+    pub disk_ms: u64,
     /// The time in which the process did not get to run.
-    pauses_ms: u64,
+    pub pauses_ms: u64,
     /// The time for which pings from the primary were overdue.
-    link_ms: u64,
+    pub link_ms: u64,
     /// The time for which writes waited for this node alone.
-    writes_ms: u64,
+    pub writes_ms: u64,
     /// Only while the node is slow.
-    slow: Option<SlowJson>,
+    pub slow: Option<SlowJson>,
     /// Only while the node is set aside.
-    probation: Option<ProbationJson>,
+    pub probation: Option<ProbationJson>,
 }
 
 impl From<&NodeDelays> for DelayJson {
@@ -41,41 +42,41 @@ impl From<&NodeDelays> for DelayJson {
     }
 }
 
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Slowness)]
-struct SlowJson {
+pub struct SlowJson {
     /// `disk`, `link` or `machine`; none if the cause is not known yet.
-    part: Option<&'static str>,
-    since: String,
-    text: String,
-    remedy: &'static str,
+    pub part: Option<Cow<'static, str>>,
+    pub since: String,
+    pub text: String,
+    pub remedy: Cow<'static, str>,
 }
 
 impl From<Slowness> for SlowJson {
     fn from(Slowness { part, since }: Slowness) -> Self {
-        let remedy = slowness_remedy(part);
+        let remedy = slowness_remedy(part).into();
         let text = part.map_or_else(|| "it answers late".to_owned(), |part| part.to_string());
-        Self { part: part.map(Part::name), since: instant(since), text, remedy }
+        Self { part: part.map(Part::name).map(Cow::from), since: instant(since), text, remedy }
     }
 }
 
 /// The node returns after `period_ms` without a delay. `left_ms` of that remain.
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Probation)]
-struct ProbationJson {
-    period_ms: u64,
-    left_ms: u64,
+pub struct ProbationJson {
+    pub period_ms: u64,
+    pub left_ms: u64,
 }
 
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Stall)]
-pub(super) struct StallJson {
+pub struct StallJson {
     /// When it ended.
-    at: String,
-    ms: u64,
+    pub at: String,
+    pub ms: u64,
     /// The data node for which writes waited, if it was a single one.
-    node: Option<u32>,
-    text: String,
+    pub node: Option<u32>,
+    pub text: String,
 }
 
 impl StallJson {

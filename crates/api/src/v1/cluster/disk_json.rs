@@ -2,34 +2,35 @@
 
 use lockstep_actors::gateway::{ClusterReport, DiskKinds, NodeReport};
 use lockstep_gateway::maintenance::problems::{self, Problem};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
 use utoipa::ToSchema;
 
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Disk)]
-pub(super) struct DiskJson {
+pub struct DiskJson {
     /// The size of the data directory.
-    used_bytes: u64,
-    free_bytes: u64,
+    pub used_bytes: u64,
+    pub free_bytes: u64,
     /// `enough`, `low`, `no_files` or `no_texts`.
     #[serde(rename = "room")]
-    disk_level: &'static str,
+    pub disk_level: Cow<'static, str>,
     /// None for a node of an earlier release.
-    kinds: Option<KindsJson>,
+    pub kinds: Option<KindsJson>,
 }
 
 /// The parts of a data directory. Deleted data counts until the node has freed its room.
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = DiskKinds)]
-struct KindsJson {
-    files_bytes: u64,
+pub struct KindsJson {
+    pub files_bytes: u64,
     /// With accounts, channels and all other records.
-    messages_bytes: u64,
-    search_bytes: u64,
+    pub messages_bytes: u64,
+    pub search_bytes: u64,
     /// The newest writes, which a node keeps a second time.
-    log_bytes: u64,
+    pub log_bytes: u64,
     /// Kept free for deletions and starts.
-    reserve_bytes: u64,
+    pub reserve_bytes: u64,
 }
 
 impl DiskJson {
@@ -40,7 +41,7 @@ impl DiskJson {
             let log_bytes = others.into_iter().fold(disk.used_bytes, u64::saturating_sub);
             KindsJson { files_bytes, messages_bytes, search_bytes, log_bytes, reserve_bytes }
         };
-        let disk_level = report.status.disk_level.name();
+        let disk_level = report.status.disk_level.name().into();
         Some(Self {
             used_bytes: disk.used_bytes,
             free_bytes: disk.free_bytes,
@@ -51,20 +52,20 @@ impl DiskJson {
 }
 
 /// Disks that fill up.
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = DiskProblem)]
-pub(super) struct DiskProblemJson {
+pub struct DiskProblemJson {
     /// For the whole cluster: `low`, `no_files` or `no_texts`.
     #[serde(rename = "room")]
-    disk_level: &'static str,
+    pub disk_level: Cow<'static, str>,
     /// Names the nodes, and the effect.
-    text: String,
-    remedy: String,
+    pub text: String,
+    pub remedy: String,
 }
 
 impl DiskProblemJson {
     pub fn of(report: &ClusterReport) -> Option<Self> {
         let (disk_level, Problem { cause, remedy, .. }) = problems::disks(report, &[], false)?;
-        Some(Self { disk_level: disk_level.name(), text: cause, remedy })
+        Some(Self { disk_level: disk_level.name().into(), text: cause, remedy })
     }
 }

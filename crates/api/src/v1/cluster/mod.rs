@@ -1,9 +1,9 @@
 //! Shows the cluster's state, and explains its view changes. Both endpoints also work without a primary.
 
-mod backlog_json;
+pub mod backlog_json;
 pub mod change_json;
-mod delay_json;
-mod disk_json;
+pub mod delay_json;
+pub mod disk_json;
 pub mod state_json;
 
 use actix_web::http::Method;

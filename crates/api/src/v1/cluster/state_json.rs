@@ -13,42 +13,43 @@ use lockstep_protocol::change::Change;
 use lockstep_protocol::ids::{Timestamp, Voter};
 use lockstep_protocol::member::{Member, Members};
 use lockstep_protocol::outlook::{FaultTolerance, MachineTolerance};
-use lockstep_protocol::status::{NodeStatus, Role};
+use lockstep_protocol::status::{NodeStatus, Role, SyncPhase, Wait};
 use lockstep_protocol::view::View;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use utoipa::ToSchema;
 
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Cluster)]
 pub struct ClusterJson<'a> {
-    cluster_id: Option<String>,
+    pub cluster_id: Option<String>,
     /// The cluster version; none while no data node answers.
-    version: Option<u16>,
-    view: Option<ViewJson>,
-    nodes: Vec<NodeJson<'a>>,
-    witnesses: Vec<WitnessJson<'a>>,
+    pub version: Option<u16>,
+    pub view: Option<ViewJson>,
+    #[serde(borrow)]
+    pub nodes: Vec<NodeJson<'a>>,
+    pub witnesses: Vec<WitnessJson<'a>>,
     /// The gateways that a data node heard from in the last hour, sorted by name.
-    gateways: BTreeSet<GatewayJson<'a>>,
+    pub gateways: BTreeSet<GatewayJson<'a>>,
     /// The gateways that no data node hears any more.
-    missing_gateways: Vec<MissingGatewayJson>,
-    certificates: Vec<CertificateJson<'a>>,
+    pub missing_gateways: Vec<MissingGatewayJson>,
+    pub certificates: Vec<CertificateJson<'a>>,
     /// The processes that have a peer certificate, but not `cluster.tls_required`.
-    tls_optional: BTreeSet<String>,
-    last_backup_at: Option<String>,
-    sync: Option<SyncJson<'a>>,
-    outlook: Option<OutlookJson>,
-    changes: Vec<ChangeJson>,
+    pub tls_optional: BTreeSet<String>,
+    pub last_backup_at: Option<String>,
+    pub sync: Option<SyncJson>,
+    pub outlook: Option<OutlookJson>,
+    pub changes: Vec<ChangeJson>,
     /// The primary's measure of each data node. Empty without a primary.
-    delays: Vec<DelayJson>,
+    pub delays: Vec<DelayJson>,
     /// The last batches that took more than a second, the newest first. A data node forgets its own at a restart.
-    stalls: Vec<StallJson>,
+    pub stalls: Vec<StallJson>,
     /// None while the disks of all data nodes have enough room.
-    disk_problem: Option<DiskProblemJson>,
+    pub disk_problem: Option<DiskProblemJson>,
     /// The data nodes that lack files, or have not erased deleted data.
-    backlogs: Vec<BacklogJson>,
+    pub backlogs: Vec<BacklogJson>,
     /// The problems of the machines, the gravest first. `GET /v1/machines` adds those that only admins may see.
-    problems: Vec<Problem>,
+    pub problems: Vec<Problem>,
 }
 
 impl<'a> From<&'a ClusterReport> for ClusterJson<'a> {
@@ -94,12 +95,12 @@ impl<'a> From<&'a ClusterReport> for ClusterJson<'a> {
     }
 }
 
-#[derive(Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, ToSchema)]
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ToSchema)]
 #[schema(as = Gateway)]
-struct GatewayJson<'a> {
-    name: &'a str,
+pub struct GatewayJson<'a> {
+    pub name: &'a str,
     /// The address for browsers.
-    url: &'a str,
+    pub url: &'a str,
 }
 
 impl<'a> From<&'a GatewaySeen> for GatewayJson<'a> {
@@ -108,12 +109,12 @@ impl<'a> From<&'a GatewaySeen> for GatewayJson<'a> {
     }
 }
 
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = MissingGateway)]
-struct MissingGatewayJson {
-    name: String,
-    url: Option<String>,
-    silent_ms: Option<u64>,
+pub struct MissingGatewayJson {
+    pub name: String,
+    pub url: Option<String>,
+    pub silent_ms: Option<u64>,
 }
 
 impl From<MissingGateway> for MissingGatewayJson {
@@ -165,13 +166,13 @@ impl<'a> KnownMembers<'a> {
 }
 
 /// A certificate of a process. `ends_at` is its expiry, or the expiry of its authority if that is earlier.
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Certificate)]
-struct CertificateJson<'a> {
-    process: &'a str,
+pub struct CertificateJson<'a> {
+    pub process: &'a str,
     /// `clients` or `peers`.
-    port: &'a str,
-    ends_at: String,
+    pub port: &'a str,
+    pub ends_at: String,
 }
 
 fn certificates(report: &ClusterReport) -> Vec<CertificateJson<'_>> {
@@ -196,33 +197,33 @@ fn seconds(since_1970: u64) -> Timestamp {
 }
 
 /// The failures that the cluster would survive, as a sentence and in numbers.
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Outlook)]
-struct OutlookJson {
-    text: String,
-    can_serve: bool,
-    too_few_copies: bool,
+pub struct OutlookJson {
+    pub text: String,
+    pub can_serve: bool,
+    pub too_few_copies: bool,
     /// How many data nodes may fail at the same moment.
-    at_once: usize,
+    pub at_once: usize,
     /// How many data nodes may fail in sequence, with a view change after each.
-    one_by_one: usize,
+    pub one_by_one: usize,
     /// The voters whose single failure would stop the cluster.
-    needed: Vec<String>,
+    pub needed: Vec<String>,
     /// Up to three alternative sets of missing voters. The return of any one set lets the cluster serve.
-    waits_for: Vec<Vec<String>>,
+    pub waits_for: Vec<Vec<String>>,
     /// None if the cluster cannot serve.
-    machines: Option<MachinesJson>,
+    pub machines: Option<MachinesJson>,
 }
 
 /// The failures of whole machines that the cluster would survive.
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Machines)]
-struct MachinesJson {
-    text: String,
-    count: usize,
-    at_once: usize,
+pub struct MachinesJson {
+    pub text: String,
+    pub count: usize,
+    pub at_once: usize,
     /// The hosts whose single failure would stop the cluster.
-    needed: Vec<String>,
+    pub needed: Vec<String>,
 }
 
 impl From<MachineTolerance> for MachinesJson {
@@ -256,13 +257,13 @@ fn voter_name(voter: &Voter) -> String {
     }
 }
 
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = View)]
-struct ViewJson {
-    number: u64,
-    primary: u32,
-    replicas: Vec<u32>,
-    witnesses: Vec<String>,
+pub struct ViewJson {
+    pub number: u64,
+    pub primary: u32,
+    pub replicas: Vec<u32>,
+    pub witnesses: Vec<String>,
 }
 
 impl From<&View> for ViewJson {
@@ -277,25 +278,27 @@ impl From<&View> for ViewJson {
 }
 
 /// A data node. `lag` counts the entries that the primary has applied and this node has not.
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Node)]
-struct NodeJson<'a> {
-    id: Option<u32>,
-    address: &'a str,
-    state: &'static str,
-    log_end: Option<u64>,
-    applied: Option<u64>,
-    lag: Option<u64>,
-    disk: Option<DiskJson>,
+pub struct NodeJson<'a> {
+    pub id: Option<u32>,
+    pub address: &'a str,
+    #[schema(value_type = String)]
+    pub state: NodeState,
+    pub log_end: Option<u64>,
+    pub applied: Option<u64>,
+    pub lag: Option<u64>,
+    pub disk: Option<DiskJson>,
     /// The highest cluster version that its program knows.
-    speaks: Option<u16>,
-    detail: Option<&'a str>,
+    pub speaks: Option<u16>,
+    #[schema(value_type = Option<String>)]
+    pub detail: Option<Wait>,
 }
 
 impl<'a> NodeJson<'a> {
     fn missing(id: u32, address: &'a str) -> Self {
         let (log_end, applied, lag, disk, speaks) = (None, None, None, None, None);
-        let (state, detail) = ("offline", Some("no answer"));
+        let (state, detail) = (NodeState::Offline, Some(Wait::Described("no answer".to_owned())));
         Self { id: Some(id), address, state, log_end, applied, lag, disk, speaks, detail }
     }
 
@@ -319,38 +322,61 @@ impl<'a> NodeJson<'a> {
     }
 }
 
-fn node_state(node: &NodeAnswer, view: Option<&View>) -> &'static str {
-    let (Ok(report), Some(view)) = (&node.report, view) else { return "offline" };
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum NodeState {
+    Primary,
+    Replica,
+    Syncing,
+    Drained,
+    /// The node does not respond, or is outside the view.
+    Offline,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum WitnessState {
+    Voting,
+    /// The view does not list it yet.
+    Waiting,
+    Offline,
+}
+
+fn node_state(node: &NodeAnswer, view: Option<&View>) -> NodeState {
+    let (Ok(report), Some(view)) = (&node.report, view) else { return NodeState::Offline };
     match report.status.role {
-        Role::Primary if view.is_primary(&report.me) && report.status.serving == Some(view.number) => "primary",
-        Role::Primary | Role::Replica if view.lists_replica(&report.me) => "replica",
-        Role::Syncing => "syncing",
-        Role::Drained => "drained",
-        Role::Primary | Role::Replica | Role::Waiting | Role::Witness => "offline",
+        Role::Primary if view.is_primary(&report.me) && report.status.serving == Some(view.number) => {
+            NodeState::Primary
+        }
+        Role::Primary | Role::Replica if view.lists_replica(&report.me) => NodeState::Replica,
+        Role::Syncing => NodeState::Syncing,
+        Role::Drained => NodeState::Drained,
+        Role::Primary | Role::Replica | Role::Waiting | Role::Witness => NodeState::Offline,
     }
 }
 
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Witness)]
-struct WitnessJson<'a> {
-    name: Option<String>,
-    address: &'a str,
-    state: &'static str,
-    speaks: Option<u16>,
-    detail: Option<&'a str>,
+pub struct WitnessJson<'a> {
+    pub name: Option<String>,
+    pub address: &'a str,
+    #[schema(value_type = String)]
+    pub state: WitnessState,
+    pub speaks: Option<u16>,
+    #[schema(value_type = Option<String>)]
+    pub detail: Option<Wait>,
 }
 
 impl<'a> WitnessJson<'a> {
-    /// A witness votes, waits to be listed in the view, or does not answer.
     fn new(node: &'a NodeAnswer, view: Option<&View>) -> Self {
         let name = match &node.voter {
             Some(Voter::Witness(name)) => Some(name.to_string()),
             Some(Voter::Replica(_)) | None => None,
         };
         let state = match &node.report {
-            Ok(report) if view.is_some_and(|view| view.lists(&report.me)) => "voting",
-            Ok(_) => "waiting",
-            Err(_) => "offline",
+            Ok(report) if view.is_some_and(|view| view.lists(&report.me)) => WitnessState::Voting,
+            Ok(_) => WitnessState::Waiting,
+            Err(_) => WitnessState::Offline,
         };
         let speaks = node.report.as_ref().ok().map(|report| report.speaks);
         Self { name, address: node.address.as_str(), state, speaks, detail: detail(node) }
@@ -358,37 +384,38 @@ impl<'a> WitnessJson<'a> {
 }
 
 /// Why the node does not answer, or what it waits for.
-fn detail(node: &NodeAnswer) -> Option<&str> {
+fn detail(node: &NodeAnswer) -> Option<Wait> {
     match &node.report {
-        Ok(report) => Some(report.status.waiting_for.as_str()).filter(|text| !text.is_empty()),
-        Err(reason) => Some(reason),
+        Ok(report) => Some(report.status.waiting_for.clone()).filter(|wait| *wait != Wait::Nothing),
+        Err(reason) => Some(Wait::Described(reason.clone())),
     }
 }
 
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Sync)]
-struct SyncJson<'a> {
-    session: String,
-    node: u32,
-    phase: &'a str,
-    bytes: u64,
-    bytes_total: u64,
-    index: u64,
-    percent: Option<u64>,
+pub struct SyncJson {
+    pub session: String,
+    pub node: u32,
+    #[schema(value_type = String)]
+    pub phase: SyncPhase,
+    pub bytes: u64,
+    pub bytes_total: u64,
+    pub index: u64,
+    pub percent: Option<u64>,
 }
 
-impl<'a> SyncJson<'a> {
+impl SyncJson {
     /// The sync as its source sees it. The percentage is of the snapshot first, and then of the log.
-    fn new(source: &'a NodeStatus) -> Option<Self> {
+    fn new(source: &NodeStatus) -> Option<Self> {
         let sync = source.sync.as_ref()?;
-        let (part, whole) = match sync.phase.as_str() {
-            "snapshot" => (sync.bytes, sync.bytes_total),
+        let (part, whole) = match sync.phase {
+            SyncPhase::Snapshot => (sync.bytes, sync.bytes_total),
             _ => (sync.index.0, source.applied.0),
         };
         Some(Self {
             session: format!("{:016x}", sync.session.0),
             node: sync.node.0,
-            phase: &sync.phase,
+            phase: sync.phase,
             bytes: sync.bytes,
             bytes_total: sync.bytes_total,
             index: sync.index.0,
@@ -397,13 +424,13 @@ impl<'a> SyncJson<'a> {
     }
 }
 
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = ViewChangeSummary)]
-struct ChangeJson {
-    view: u64,
-    at: String,
-    cause: String,
-    stall_ms: Option<u64>,
+pub struct ChangeJson {
+    pub view: u64,
+    pub at: String,
+    pub cause: String,
+    pub stall_ms: Option<u64>,
 }
 
 impl From<&Change> for ChangeJson {

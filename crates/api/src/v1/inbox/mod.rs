@@ -113,21 +113,22 @@ parameters! {
     }
 }
 
-#[derive(Serialize, ToSchema)]
+#[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = InboxItem)]
-struct ItemJson<'a> {
+pub struct ItemJson<'a> {
     /// `mention`, `direct`, `reply`, `everyone`, `channel`, `keyword` or `reminder`. Null outside the list `new`.
-    reason: Option<&'static str>,
-    message: MessageJson<'a>,
+    pub reason: Option<&'a str>,
+    pub message: MessageJson<'a>,
 }
 
-#[derive(Serialize, ToSchema)]
-pub(super) struct InboxPage<'a> {
-    items: Vec<ItemJson<'a>>,
+#[derive(Serialize, Deserialize, ToSchema)]
+pub struct InboxPage<'a> {
+    #[serde(borrow)]
+    pub items: Vec<ItemJson<'a>>,
     /// The `cursor` of the next page, if there is one.
-    next: Option<String>,
+    pub next: Option<String>,
     /// It can be true although the page is short or empty.
-    has_more: bool,
+    pub has_more: bool,
 }
 
 impl Inbox {

@@ -1,4 +1,4 @@
-//! Record in the audit trail what happened outside of the log.
+//! Record in the audit log what happened outside of the log.
 
 use crate::accounts;
 use crate::accounts::{audit, join_link};
@@ -14,7 +14,7 @@ use crate::types::audit::{AccountChange, Act};
 use crate::types::names::{ChannelName, UserName};
 use serde::{Deserialize, Serialize};
 
-/// Adds an entry to the audit trail. Commands and gateways send it, never users.
+/// Adds an entry to the audit log. Commands and gateways send it, never users.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct RecordAct {
     /// Boxed to keep `Action` small.

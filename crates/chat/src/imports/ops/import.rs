@@ -208,7 +208,7 @@ impl Operation for Import {
         let (mut id, mut count) = (Timestamp(context.at.0 - self.id_count()), 0);
         for message in &self.messages {
             id = Timestamp(id.0 + 1);
-            count += u32::from(imports::add(context, &self.channel, (id, message))?);
+            count += u32::from(imports::add(context, &self.channel, id, message)?);
         }
         if count > 0 {
             context.emit(Change::MessagesImported { channel: self.channel.clone() });

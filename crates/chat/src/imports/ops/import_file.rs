@@ -103,7 +103,7 @@ impl Operation for ImportFile {
         let mut files = notes::files(&notes).to_vec();
         let file = files.get(part.position).map_or(FileId(context.at), |file| file.id);
         if part.position == files.len() {
-            files::begin(context.store, file, (channel, context.user), &part.info)?;
+            files::begin(context.store, file, channel, context.user, &part.info)?;
             files.push(File { id: file, info: part.info.clone() });
             files::attach(context.store, id, &files[part.position..])?;
             notes.retain(|note| !matches!(note, Note::Files(_)));

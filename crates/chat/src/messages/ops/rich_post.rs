@@ -292,8 +292,7 @@ impl Operation for RichPost {
         let mut message_notes: Vec<_> = posted_at.map(Note::PostedAt).into_iter().collect();
         if let Some((first, is_shown)) = thread {
             message_notes.push(Note::Thread { first, is_shown });
-            let reply = (context.at, posted_at.unwrap_or(context.at));
-            threads::join(context.store, (channel, first), reply, visibility)?;
+            threads::join(context.store, (channel, first), context.at, posted_at.unwrap_or(context.at), visibility)?;
         }
         if let Some(extras) = self.extras() {
             message_notes.push(Note::HasExtras);

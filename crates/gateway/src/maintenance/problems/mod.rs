@@ -14,11 +14,11 @@ use super::machines;
 use crate::service::files::Shortage;
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_protocol::ids::Timestamp;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::time::Duration;
 use utoipa::ToSchema;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 #[schema(as = ProblemKind)]
 pub enum Kind {
@@ -91,7 +91,7 @@ impl Kind {
 }
 
 /// Something that an operator must mend.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = ClusterProblem)]
 pub struct Problem {
     /// It stays the same while the problem lasts.

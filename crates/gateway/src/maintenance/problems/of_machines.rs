@@ -42,7 +42,7 @@ fn no_quorum(report: &ClusterReport) -> Option<Problem> {
         None => "no data node answers".to_owned(),
     };
     let remedy =
-        "Start the missing machines, or mend the network between them. If they are lost, see docs/run/lost-machine.md";
+        "Start the missing machines, or mend the network between them. If they are lost, see docs/operate/recovery.md";
     Some(Problem::new(Kind::NoQuorum, "", format!("The chat takes no messages: {cause}"), remedy))
 }
 
@@ -53,7 +53,7 @@ fn down(machine: &Machine<'_>, serves: bool) -> Option<Problem> {
         let way = if serves {
             format!("run `lockstep remove --machine {}`", machine.host)
         } else {
-            "see docs/run/lost-machine.md".into()
+            "see docs/operate/recovery.md".into()
         };
         let remedy = format!("Check its power, its network and its log. If it is lost for good, {way}");
         (format!("No answer from {}", machine.title()), remedy)
@@ -124,7 +124,7 @@ fn files(report: &NodeReport) -> Vec<Problem> {
         let ids = Vec::from_iter(backlog.lost_ids.iter().map(ToString::to_string)).join(", ");
         let cause =
             format!("node {node} lacks files that no replica has intact: {}, such as {ids}", backlog.lost_files);
-        problem("lost", cause, "Start any absent data node, or see docs/run/repair.md")
+        problem("lost", cause, "Start any absent data node, or see docs/operate/recovery.md")
     });
     let unstored = maintenance.file_failure.as_ref().map(|failure| {
         let effect = "As a replica it stops all uploads, and otherwise it cannot join";
@@ -231,7 +231,7 @@ pub(super) fn certificates(report: &ClusterReport, chores: Option<&Chores>, now:
             Kind::Certificate,
             &format!("{verb} {process} {port}"),
             cause,
-            "Renew it, as docs/run/tls.md says",
+            "Renew it, as docs/operate/separate-processes.md says",
         ))
     };
     report.certificate_ends().into_iter().filter_map(problem).collect()

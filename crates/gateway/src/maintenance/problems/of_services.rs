@@ -85,7 +85,7 @@ fn backups(plan: &BackupPlan, Stored { backups, .. }: &Stored, now: Timestamp) -
             "The last backup lacks files that neither a machine nor the bucket could give: {}",
             backups.lost_files
         );
-        Problem::new(Kind::Backup, "files", cause, "See docs/run/repair.md")
+        Problem::new(Kind::Backup, "files", cause, "See docs/operate/recovery.md")
     });
     [failed.or(overdue), damaged, lacking].into_iter().flatten().collect()
 }

@@ -32,7 +32,7 @@ use utoipa::ToSchema;
 /// An operator who sets a server up needs no message about the steps that come next.
 pub const GRACE: Duration = Duration::from_secs(600);
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct Risk {
     /// It stays the same while the risk lasts.
     pub id: String,

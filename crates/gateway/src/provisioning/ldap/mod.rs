@@ -75,7 +75,7 @@ impl<'a> Sync<'a> {
         let window = Window { skip: 0, limit: 1 };
         let team = FindUsers { words: None, names: None, filter: UserFilter::Active, channel: None, window };
         let team = if plan.leavers.is_empty() { 0 } else { service.read_as_operator(team).await?.total as usize };
-        match plan.stop_reason(&lists, (team, known_groups.len()), is_forced) {
+        match plan.stop_reason(&lists, team, known_groups.len(), is_forced) {
             Some(reason) => Err(SyncError::Stopped(reason)),
             None => Ok(Self { service, lists, known_groups, plan }),
         }

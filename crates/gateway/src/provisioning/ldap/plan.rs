@@ -126,7 +126,7 @@ impl Plan {
     }
 
     /// Why the sync must stop, with the next step. `team` and `groups` are the present counts.
-    pub(super) fn stop_reason(&self, lists: &Lists, (team, groups): (usize, usize), is_forced: bool) -> Option<String> {
+    pub(super) fn stop_reason(&self, lists: &Lists, team: usize, groups: usize, is_forced: bool) -> Option<String> {
         let is_too_many = |count: usize, of: usize| !is_forced && count > FEW && count * SHARE > of;
         let next = "If that is right, add --force to `lockstep set ldap --sync`, or to the command with a new URL. For a \
                     rebuilt server with new ids, first run `lockstep set ldap --off`";

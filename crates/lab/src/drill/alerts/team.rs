@@ -5,7 +5,7 @@ use crate::drill::accounts::HOST;
 use crate::drill::client::Shared;
 use crate::drill::cluster::{Cluster, LOOK, WIDE};
 use crate::drill::wire::{Outcome, Request};
-use lockstep_client::connection::Connection;
+use crate::http::connection::Connection;
 use lockstep_client::fresh_key;
 use serde_json::{Value, json};
 use std::cell::Cell;

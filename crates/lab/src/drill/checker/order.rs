@@ -206,7 +206,7 @@ impl Order<'_> {
         match versions[..] {
             [] => Err(Box::new(explain::no_version(self.calls, register, (read, message, flag), on))),
             [version] => {
-                see(&mut self.graph, register, (read, message), version);
+                see(&mut self.graph, register, read, message, version);
                 Ok(())
             }
             [..] => {
@@ -240,7 +240,7 @@ fn bounds(ascending: bool, shown: &[Shown]) -> (Option<Id>, Option<Id>) {
 }
 
 /// Places `read` between this version of a flag and the next one.
-fn see(graph: &mut Graph<'_>, register: &Register, (read, message): (usize, Id), version: usize) {
+fn see(graph: &mut Graph<'_>, register: &Register, read: usize, message: Id, version: usize) {
     if let Some((written, _)) = version.checked_sub(1).map(|place| register.writes[place]) {
         graph.add(written, read, Reason::SawFlag(message));
     }
@@ -257,7 +257,7 @@ fn solve(flags: &Registers, graph: &mut Graph<'_>, open: Vec<Open>) -> Result<()
     // Usually any choice works.
     for Open { read, message, flag, versions } in &open {
         let Some(register) = flags.get(*message, *flag) else { continue };
-        see(graph, register, (*read, *message), versions[0]);
+        see(graph, register, *read, *message, versions[0]);
     }
     if graph.schedule().is_ok() {
         return Ok(());
@@ -266,7 +266,7 @@ fn solve(flags: &Registers, graph: &mut Graph<'_>, open: Vec<Open>) -> Result<()
     for version in &first.versions {
         graph.truncate(mark);
         let Some(register) = flags.get(first.message, first.flag) else { continue };
-        see(graph, register, (first.read, first.message), *version);
+        see(graph, register, first.read, first.message, *version);
         match solve(flags, graph, rest.to_vec()) {
             Ok(()) => return Ok(()),
             Err(conflict) => why = why.or(Some(conflict)),
@@ -287,7 +287,7 @@ fn narrow_all(flags: &Registers, graph: &mut Graph<'_>, mut open: Vec<Open>) -> 
             one.versions.retain(|version| fits(&bounds, register, one.read, *version));
             match one.versions[..] {
                 [] => return Err(Conflict::NoVersion { read: one.read, message: one.message, flag: one.flag }),
-                [version] => see(graph, register, (one.read, one.message), version),
+                [version] => see(graph, register, one.read, one.message, version),
                 [..] => still.push(one),
             }
         }

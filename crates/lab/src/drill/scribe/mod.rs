@@ -10,7 +10,7 @@ mod model;
 use super::client::Shared;
 use super::cluster::{LOOK, WIDE};
 use super::wire::{Outcome, Request};
-use lockstep_client::connection::Connection;
+use crate::http::connection::Connection;
 use lockstep_client::fresh_key;
 use model::{Message, Model, POSITIONS, Question, READER, Verdict, WORD};
 use serde::Serialize;

@@ -62,7 +62,8 @@ impl Source {
         now: Now,
         from: &Peer,
         id: SessionId,
-        (after, has_backlog): (Index, bool),
+        after: Index,
+        has_backlog: bool,
         out: &mut Effects,
     ) {
         if has_backlog && self.session.as_ref().is_some_and(|session| session.id == id && session.peer == *from) {

@@ -111,7 +111,7 @@ fn again(start: SyncFrom) -> Machine1 {
 fn seen(joiner: &Machine1, role: Role) -> (Role, String) {
     let mut status = NodeStatus { role, ..NodeStatus::default() };
     joiner.0.observe(&mut status);
-    (status.role, status.waiting_for)
+    (status.role, status.waiting_for.to_string())
 }
 
 #[test]
@@ -164,7 +164,7 @@ fn r18_refusals_are_waited_out() {
         joiner.left_out(0, five());
         assert_eq!(joiner.refused(1, None, reason), NONE);
         assert_eq!(joiner.0.deadline(), Some(Millis(500)));
-        let waiting_for = observed(|status| joiner.0.observe(status)).waiting_for;
+        let waiting_for = observed(|status| joiner.0.observe(status)).waiting_for.to_string();
         assert!(waiting_for.starts_with("node 3 says"), "{waiting_for}");
     }
 }

@@ -167,7 +167,7 @@ impl Grant {
         if is_for_all(&answer) && self.place.admits(api, &self.app).await? {
             let thread = self.place.thread.map(|id| id.to_string());
             let post =
-                posted((self.place.channel.clone(), thread.as_deref()), false, Content { text: typed, extras: None })?;
+                posted(self.place.channel.clone(), thread.as_deref(), false, Content { text: typed, extras: None })?;
             write(&api.service, (&self.user, Proof::Gateway), None, post).await?;
         }
         if has_content(&answer) { self.add(&self.request(api, answer), true).await } else { Ok(()) }

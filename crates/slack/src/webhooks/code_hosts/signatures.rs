@@ -25,7 +25,8 @@ pub fn is_check_due(headers: &HeaderMap) -> bool {
 /// GitHub signs a whole form, and Gitea only its JSON. `bodies` has both, and the caller must read only the second.
 pub async fn check(
     api: &ClientApi,
-    (webhook, hash): (TokenId, TokenHash),
+    webhook: TokenId,
+    hash: TokenHash,
     headers: &HeaderMap,
     bodies: [&[u8]; 2],
 ) -> Result<Proof, SlackError> {

@@ -30,7 +30,7 @@ async fn session(context: &Context<'_>) -> Result<TokenId, ApiError> {
     if token.kind == TokenKind::Browser { Ok(token.id) } else { Err(PasskeyRefusal::NoSession.into()) }
 }
 
-fn options(host: &str, (user, handle): (&UserName, &str), known: &[Passkey]) -> Value {
+fn options(host: &str, user: &UserName, handle: &str, known: &[Passkey]) -> Value {
     let algorithms = ALGORITHMS.map(|number| json!({ "type": "public-key", "alg": number }));
     let excluded = known.iter().map(|one| json!({ "type": "public-key", "id": BASE64.encode(&one.credential.id.0) }));
     json!({
@@ -63,7 +63,7 @@ impl Endpoint for Begin {
             gate::use_code(context, &own_state(context).await?, both.one_time_code.as_deref()).await?;
         }
 
-        Reply::of(&begin(context.api, Some(session), options(&host, (&me, &handle), &own.passkeys))?)
+        Reply::of(&begin(context.api, Some(session), options(&host, &me, &handle, &own.passkeys))?)
     }
 }
 

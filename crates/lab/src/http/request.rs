@@ -1,6 +1,6 @@
 //! Requests of the client API, as bytes.
 
-use crate::Gateway;
+use lockstep_client::Gateway;
 use std::fmt::Arguments;
 use std::io::Write as _;
 
@@ -47,12 +47,12 @@ impl Encoder {
 
     /// A write with a JSON document, which is given in parts.
     pub fn json(&mut self, method: &str, gateway: &Gateway, path: Arguments<'_>, key: &str, parts: &[&[u8]]) -> &[u8] {
-        self.body(method, gateway, path, (key, "application/json"), parts)
+        self.body(method, gateway, path, key, "application/json", parts)
     }
 
     /// A write with a file.
     pub fn file(&mut self, method: &str, gateway: &Gateway, path: Arguments<'_>, key: &str, content: &[u8]) -> &[u8] {
-        self.body(method, gateway, path, (key, "application/octet-stream"), &[content])
+        self.body(method, gateway, path, key, "application/octet-stream", &[content])
     }
 
     fn body(
@@ -60,7 +60,8 @@ impl Encoder {
         method: &str,
         gateway: &Gateway,
         path: Arguments<'_>,
-        (key, kind): (&str, &str),
+        key: &str,
+        kind: &str,
         parts: &[&[u8]],
     ) -> &[u8] {
         self.begin(method, gateway, path);

@@ -1,17 +1,14 @@
 //! A keep-alive HTTP/1.1 connection to one gateway at a time, with one request in flight.
 //!
-//! It uses less CPU than a general HTTP client, which matters in benchmarks. It never retries. It distinguishes an
-//! unsent request, which had no effect, from a sent request without an answer.
+//! It distinguishes an unsent request, which had no effect, from a sent request without an answer.
 
-use crate::Gateway;
-use crate::response::{Head, Malformed, join_chunks, parse};
-use crate::stream::Stream;
+use super::response::{Head, Malformed, join_chunks, parse};
+use super::stream::Stream;
 use bytes::BytesMut;
+use lockstep_client::{Gateway, RESPONSE_TIMEOUT};
 use std::sync::Arc;
 use std::time::Duration;
 
-/// How long an answer may take: longer than a gateway holds a request.
-pub const ANSWER_TIMEOUT: Duration = Duration::from_secs(20);
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// An answer, whatever its status.
@@ -58,12 +55,12 @@ impl Connection {
     /// Connects at the first request, to the gateway at index `place`.
     pub fn new(gateways: Arc<[Gateway]>, place: usize) -> Self {
         let place = place % gateways.len().max(1);
-        Self { gateways, place, stream: None, buffer: BytesMut::new(), connects: 0, timeout: ANSWER_TIMEOUT }
+        Self { gateways, place, stream: None, buffer: BytesMut::new(), connects: 0, timeout: RESPONSE_TIMEOUT }
     }
 
     /// Sets the timeout for an answer.
     #[must_use]
-    pub fn patient_for(mut self, timeout: Duration) -> Self {
+    pub fn with_timeout(mut self, timeout: Duration) -> Self {
         self.timeout = timeout;
         self
     }
@@ -131,7 +128,7 @@ impl Connection {
 }
 
 /// Sends the request, and reads until the head of the answer is in the buffer.
-pub(crate) async fn send(stream: &mut Stream, request: &[u8], buffer: &mut BytesMut) -> Result<Head, TransportError> {
+async fn send(stream: &mut Stream, request: &[u8], buffer: &mut BytesMut) -> Result<Head, TransportError> {
     stream.write_all(request).await.map_err(|_| TransportError::Lost)?;
     loop {
         read_more(stream, buffer).await?;
@@ -167,7 +164,7 @@ async fn read_chunks(stream: &mut Stream, buffer: &mut BytesMut, head_bytes: usi
     }
 }
 
-pub(crate) async fn read_more(stream: &mut Stream, buffer: &mut BytesMut) -> Result<(), TransportError> {
+async fn read_more(stream: &mut Stream, buffer: &mut BytesMut) -> Result<(), TransportError> {
     match stream.read_buf(buffer).await {
         Ok(0) | Err(_) => Err(TransportError::Lost),
         Ok(_) => Ok(()),
