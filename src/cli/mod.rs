@@ -51,7 +51,7 @@ use std::process::ExitCode;
 struct CommandLine {
     #[command(subcommand)]
     command: Command,
-    /// Do not ask before a change that cannot be undone
+    /// Do not ask for confirmation before a change that cannot be undone
     #[arg(long, global = true, display_order = 900)]
     yes: bool,
 }
@@ -61,22 +61,22 @@ struct CommandLine {
 enum Command {
     /// Try Lockstep: start a whole cluster on this machine
     Demo(demo::Arguments),
-    /// Run a whole server, with HTTPS and accounts
+    /// Run a complete server, with HTTPS and accounts
     ///
-    /// One process runs a data node and a gateway. With HOST, it orders a certificate, and renews it. The flags are saved
-    /// as settings, so later starts need none
+    /// One process runs a data node and a gateway. With HOST, it orders a certificate and renews it automatically. The
+    /// flags are saved as settings, so you need not repeat them at later starts.
     Serve(Box<serve::Arguments>),
     /// Run a server as a systemd service, which starts at boot
     Service(serve::service::Arguments),
-    /// Print a code with which one more machine joins this server
+    /// Print a code that lets another machine join this server
     JoinCode(serve::JoinCode),
     /// Add this machine to a cluster, copy the data, and serve
     Join(lockstep_setup::flags::Join),
-    /// Break a test cluster under load, and check every promise
+    /// Inject faults into a test cluster, and check its guarantees
     Drill(drill::Arguments),
     /// Write the settings, certificates and units of a new cluster
     Init(init::Arguments),
-    /// Forward the media of calls. A gateway starts this process
+    /// Forward the audio and video of calls. A gateway starts this process
     #[command(hide = true)]
     Media { listen: std::net::SocketAddr },
     /// Decode the page or the picture of a link preview. A gateway starts this process
@@ -86,27 +86,34 @@ enum Command {
     Node(process::Arguments),
     /// Run a gateway, and its witness if the settings define one
     Gateway(process::Arguments),
-    /// Check one process: exit code 0 healthy, 1 not
+    /// Check one process: exit code 0 if healthy, 1 if not
     ///
-    /// A data node is healthy even while its cluster has no quorum. A gateway is healthy if it can serve requests
+    /// A data node is healthy even while its cluster has no quorum. A gateway is healthy if it can serve requests.
     Health(health::Arguments),
-    /// Remove a running or dead machine or node for good
+    /// Permanently remove a running or dead machine or node
+    ///
+    /// A primary first hands over to another node. The removed process exits with code 71, and does so again if it is
+    /// started with its old directory. The command refuses to remove the last copy of the data, or to leave fewer than
+    /// `replication.min_replicas` copies.
     Remove(members::Remove),
-    /// Take a data node out of the view, before maintenance
+    /// Take a data node out of service for maintenance
     Drain(members::Drain),
-    /// Prepare a stop of all machines, so that a majority can start
+    /// Prepare to stop all machines, so that a majority can restart
+    ///
+    /// The preparation lasts for 15 minutes, and a machine forgets it when it restarts. While it lasts, no missing
+    /// machine can rejoin, and any failure can stop the chat.
     PrepareStop(shutdown::Arguments),
-    /// Finish an upgrade, and refuse older programs from then on
+    /// Finish an upgrade, and refuse older releases from then on
     Upgrade(members::Upgrade),
-    /// Close the cluster, and set the rules for the sign-in
+    /// Require sign-in, and configure how people sign in
     Auth(auth::Auth),
     /// Manage users: add, list, disable, reset, export, erase
     User(user::User),
     /// Manage groups of people: add, list, change, remove
     Group(group::Arguments),
-    /// Manage the tokens of a user: create, list, revoke
+    /// Manage a user's API tokens: create, list, revoke
     Token(token::Token),
-    /// Create a URL to which programs post, such as build servers
+    /// Create an incoming webhook, for example for a build server
     Webhook(webhook::Webhook),
     /// Manage apps: bots with commands, buttons and stored events
     App(app::App),
@@ -114,45 +121,58 @@ enum Command {
     Emoji(emoji::Arguments),
     /// Order a new certificate now, for example after a revocation
     Renew(renew::Arguments),
-    /// Show or change the team's mail, backups, bucket and ping
+    /// Show or change team settings, such as email and backups
     ///
-    /// These settings live in the cluster, and need no restart. Each change is tested first, and is told to all admins
+    /// These settings are stored in the cluster, and take effect without a restart. Each change is tested first, and
+    /// all admins are notified of it.
     Set(set::Arguments),
-    /// Test the settings for mail
+    /// Test the email settings
     Mail(mail::Arguments),
-    /// Try again what jobs have set aside
+    /// Retry the failed items that background jobs have set aside
     Retry(retry::Arguments),
-    /// Show sign-ins, and changes to users and tokens
+    /// Show the audit log: sign-ins, and changes to users and tokens
     Audit(audit::Audit),
-    /// Set for how many days a channel keeps its messages
+    /// Set how many days a channel keeps its messages
     Retain(retain::Retain),
-    /// Remove deleted texts and files from all disks now
+    /// Erase deleted texts and files from all disks now
     ///
-    /// Each data node does this once a day by itself. People can chat meanwhile. The exit code is 1 if a data node is
-    /// absent, or has failed
+    /// Each data node does this automatically once a day. People can keep chatting while it runs. The exit code is 1 if
+    /// a data node is offline or fails.
     Erase(erase::Arguments),
-    /// Compare all replicas: exit code 0 equal, 1 different or unread
+    /// Compare all replicas: exit code 0 if equal, 1 if not or unread
+    ///
+    /// The command takes as long as one machine needs to read all its data. The machines delete no files in the
+    /// meantime.
     Verify(verify::Arguments),
-    /// Bring the messages of another program into the cluster
+    /// Import messages from Slack or Mattermost
+    ///
+    /// The report goes to standard output, and progress to standard error. After Ctrl-C (exit code 130), run the
+    /// command again to continue.
     Import(import::Import),
-    /// Write messages into a file that other programs can read
+    /// Export messages to a file that other programs can read
     Export(export::Export),
-    /// Copy the whole cluster into a file, while it serves
+    /// Back up the whole cluster to a file while it runs
+    ///
+    /// The file is readable only by its owner, and contains a checksum that reveals damage. It gets its name only when
+    /// it is complete. A killed backup leaves a file `lockstep-unfinished-…`, which the next backup or export into that
+    /// folder removes.
     Backup(Box<backup::Backup>),
     /// Create a new cluster from a backup
     Restore(Box<restore::Restore>),
     /// Repair the files in the bucket from the nightly backups
     ///
-    /// Reads all files in the bucket, while people chat. The exit code is 1 if no backup has a damaged file
+    /// The command reads all files in the bucket while people keep chatting. It cannot use backups in single files. The
+    /// exit code is 1 if a damaged file is in no backup.
     Repair(Box<repair::Arguments>),
     /// Last resort: make one stopped data node a cluster of its own
     Recover(recover::Arguments),
     /// Last resort: abort a write that halts every data node
     ///
-    /// Stop all data nodes. Run this on each of them: it prints a statement, and changes nothing. Run it on each again,
-    /// with the statements of all. It refuses if any has applied the write. Then start them, and run `lockstep verify`
+    /// Stop all data nodes, and run this command on each of them. It prints a statement and changes nothing. Then run
+    /// it on each node again, with the statements of all nodes. It refuses if any node has applied the write. Finally,
+    /// start the nodes and run `lockstep verify`.
     AbortWrite(abort::Arguments),
-    /// Measure a cluster under load, and check its promises
+    /// Measure a cluster under load, and check its guarantees
     Bench(Box<bench::Arguments>),
     /// Post a message
     Post(post::Arguments),
@@ -160,11 +180,11 @@ enum Command {
     History(history::Arguments),
     /// Show the replies to a message
     Replies(replies::Arguments),
-    /// Find messages by their words, in all that you may read
+    /// Search all messages that you can read
     Search(search::Arguments),
     /// Follow channels: messages, edits, reactions and stars
     ///
-    /// The command continues through failovers. With --json, it prints one event a line
+    /// The command continues through failovers. With --json, it prints one event per line.
     Tail(tail::Arguments),
     /// Change the text of one of your messages
     Edit(edit::Edit),
@@ -172,9 +192,9 @@ enum Command {
     Delete(edit::Delete),
     /// Move a message with its replies to another channel
     Move(move_thread::Arguments),
-    /// React to a message, or take the reaction back
+    /// Add a reaction to a message, or remove it
     React(react::Arguments),
-    /// Star a message, or take the star back
+    /// Star (pin) a message, or remove the star
     Star(star::Arguments),
     /// Show what is new for you: mentions, direct messages and replies
     Inbox(inbox::Arguments),
@@ -182,20 +202,20 @@ enum Command {
     Stars(stars::Arguments),
     /// List the channels, create one, or change one
     Channels(channels::Arguments),
-    /// List your conversations, begin one, or change its members
+    /// List your conversations, start one, or change its members
     Conversations(conversations::Arguments),
-    /// List, open and answer alerts, and show who is on call
+    /// List, open and acknowledge alerts, and show who is on call
     Alert(alert::Arguments),
     /// Show the cluster: exit code 1 degraded, 2 not serving
     ///
     /// Shows all nodes and gateways, and which failures the cluster survives. The exit code is 0 if it is healthy
     Status(status::Arguments),
-    /// Explain view changes: cause, nodes, and the pause of writes
+    /// Explain failovers and other changes of the cluster's members
     ///
-    /// Names the failed node, the nodes that noticed it, and how long writes waited. Without a quorum, names the
-    /// missing voters
+    /// For each view change, the command names the failed node, the nodes that noticed it, and how long writes waited.
+    /// Without a quorum, it names the missing voters.
     Why(why::Arguments),
-    /// Print the script with which a shell completes commands
+    /// Print a shell completion script
     Completions(completions::Arguments),
     /// Print a manual page, or write all pages into a folder
     Manual(manual::Arguments),

@@ -17,31 +17,33 @@ use std::path::PathBuf;
 
 #[derive(Debug, Args)]
 pub struct Serve {
-    /// The name that people open, such as chat.example.com [default: as before, at first only 127.0.0.1:8080]
+    /// The host name that people open, such as chat.example.com [default: unchanged, initially only 127.0.0.1:8080]
     #[arg(value_name = "HOST", value_parser = url)]
     pub(crate) url: Option<String>,
-    /// The handle of the first admin. It cannot be changed [default: admin]
+    /// The username of the first admin. It cannot be changed later [default: admin]
     #[arg(long, value_name = "HANDLE", value_parser = handle)]
     pub admin: Option<UserName>,
-    /// Order no certificate: a proxy at this address does HTTPS, and passes requests to port 8080
+    /// Run behind a reverse proxy at this IP address, which handles HTTPS and forwards requests to port 8080. No
+    /// certificate is ordered
     #[arg(long, value_name = "IP", value_delimiter = ',', requires = "url", conflicts_with = "certificate")]
     pub(crate) proxy: Vec<IpAddr>,
-    /// Order no certificate: show this one, with its chain, in PEM
+    /// Use this PEM certificate, with its chain, instead of ordering one
     #[arg(long, value_name = "FILE", value_parser = absolute(), requires_all = ["url", "key"])]
     pub(crate) certificate: Option<PathBuf>,
-    /// The key of --certificate
+    /// The private key for --certificate
     #[arg(long, value_name = "FILE", value_parser = absolute(), requires = "certificate")]
     pub(crate) key: Option<PathBuf>,
-    /// The authority that issues the certificate. An order accepts its terms [default: Let's Encrypt]
+    /// The ACME directory of the certificate authority. By ordering a certificate, you accept its terms [default: Let's
+    /// Encrypt]
     #[arg(long, value_name = "URL", value_parser = directory)]
     pub(crate) acme_directory: Option<String>,
-    /// The contact for the authority
+    /// The contact email address for the certificate authority
     #[arg(long, value_name = "ADDRESS")]
     pub(crate) acme_email: Option<String>,
-    /// Also trust the authorities of this PEM file in outgoing connections, such as that to --acme-directory
+    /// Also trust the certificate authorities in this PEM file for outgoing connections, such as to --acme-directory
     #[arg(long, value_name = "FILE", value_parser = absolute())]
     pub(crate) trust: Option<PathBuf>,
-    /// The port for the authority's challenge, and for redirects to HTTPS [default: 80]
+    /// The port for the ACME challenge, and for redirects to HTTPS [default: 80]
     #[arg(long, value_name = "PORT", value_parser = clap::value_parser!(u16).range(1..))]
     pub(crate) http_port: Option<u16>,
     #[command(flatten)]
@@ -50,7 +52,7 @@ pub struct Serve {
 
 #[derive(Debug, Args)]
 pub struct Join {
-    /// The code that `lockstep join-code` has printed on a machine of the cluster
+    /// The code that `lockstep join-code` printed on a machine of the cluster
     pub(crate) code: String,
     /// Run only one part on this machine [default: both]
     #[arg(long, value_name = "PART", value_enum)]
@@ -63,7 +65,7 @@ pub struct Join {
 pub enum Part {
     /// A data node: holds a copy of all data
     Node,
-    /// A gateway: takes the requests of clients, and votes
+    /// A gateway: serves clients, and votes in elections
     Gateway,
 }
 
@@ -76,10 +78,12 @@ pub struct Machine {
     /// Make a backup in this folder every night
     #[arg(long, value_name = "DIR", value_parser = absolute())]
     pub(crate) backups: Option<PathBuf>,
-    /// Also serve at NAME.HOST, which leads to this machine alone. Pages go on there when their machine fails
+    /// Also serve at NAME.HOST, which must point to this machine alone
+    ///
+    /// The web app switches to this name when another machine fails. An empty value removes the subdomain.
     #[arg(long, value_name = "NAME", value_parser = subdomain)]
     pub(crate) subdomain: Option<String>,
-    /// The port for browsers and programs [default: 443 on all interfaces with HTTPS, else 8080]
+    /// The port for browsers and API clients [default: 443 on all interfaces with HTTPS, else 8080]
     #[arg(long, value_name = "IP:PORT")]
     pub(crate) listen: Option<SocketAddr>,
     /// How the other machines of the cluster reach this one [default: taken from this machine's routes]

@@ -13,13 +13,19 @@ use std::ffi::OsStr;
 // A doc comment would become the command's help.
 #[derive(Debug, Args)]
 pub struct ProxyFlags {
-    /// Send outgoing HTTP and HTTPS through this proxy. `environment` takes HTTPS_PROXY and NO_PROXY, and `none` ends it
+    /// Send outgoing HTTP and HTTPS through this proxy. `environment` uses HTTPS_PROXY and NO_PROXY, and `none` turns
+    /// the proxy off
+    ///
+    /// The flag replaces all proxy settings of this machine, but the password file is kept if the URL is unchanged.
+    /// `environment` stores the current values of the variables. Without this flag, `lockstep restore` uses the proxy
+    /// from the settings in the backup.
     #[arg(long, value_name = "URL", value_parser = ChoiceParser)]
     outgoing_proxy: Option<Choice>,
-    /// Reach these domains and networks without --outgoing-proxy
+    /// Connect to these domains and networks directly, without --outgoing-proxy
     #[arg(long, value_name = "HOST", value_delimiter = ',', value_parser = exception, requires = "outgoing_proxy")]
     no_proxy_for: Vec<String>,
-    /// Let --outgoing-proxy look up the names that users choose. It must refuse private addresses itself
+    /// Let --outgoing-proxy resolve the host names that users supply. The proxy must then refuse private addresses
+    /// itself
     #[arg(long, requires = "outgoing_proxy")]
     proxy_resolves: bool,
 }

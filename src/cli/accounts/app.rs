@@ -38,15 +38,15 @@ pub struct App {
 
 #[derive(Debug, Subcommand)]
 enum AppCommand {
-    /// Add an app with its bot, and print its secrets once, as variables for its environment
+    /// Add an app with its bot, and print its secrets once, as environment variables
     Add {
-        /// The bot's handle. The default follows from the manifest
+        /// The bot's username [default: derived from the manifest]
         #[arg(required_unless_present = "manifest")]
         name: Option<String>,
         #[command(flatten)]
         flags: Flags,
     },
-    /// List the apps, and why events wait
+    /// List the apps, and show why any events are undelivered
     List,
     /// Change the settings of an app
     Change {
@@ -55,11 +55,11 @@ enum AppCommand {
         #[command(flatten)]
         flags: Flags,
     },
-    /// Allow the current addresses of an app, although they are private or have no TLS
+    /// Allow the current URLs of an app, even if they are private or have no TLS
     Allow(Named),
     /// Replace the tokens and the signing secret of an app, and print the new ones
     Renew(Named),
-    /// Remove an app, and revoke its tokens. Its messages stay
+    /// Remove an app, and revoke its tokens. Its messages are kept
     Remove(Named),
 }
 
@@ -74,25 +74,27 @@ struct Flags {
     /// A Slack app manifest, in JSON or YAML. The other flags take precedence
     #[arg(long, value_name = "FILE")]
     manifest: Option<PathBuf>,
-    /// The name that people see
+    /// The display name
     #[arg(long)]
     title: Option<String>,
-    /// The address for all signed requests
+    /// The URL that receives all signed requests
     #[arg(long)]
     url: Option<String>,
-    /// Use Socket Mode. This is the default without an address
+    /// Use Socket Mode. This is the default without a URL
     #[arg(long, conflicts_with = "url")]
     socket: bool,
-    /// A command, such as /deploy. Repeat it to name all commands
+    /// A slash command, such as /deploy. Repeat the flag to list all of the app's commands
     #[arg(long)]
     command: Vec<String>,
-    /// An event, such as app_mention. Repeat it to name all events. Without it or a manifest, a new app gets all
+    /// An event, such as app_mention. Repeat the flag to list all of the app's events. Without this flag or a manifest,
+    /// a new app receives all events
     #[arg(long)]
     event: Vec<String>,
     /// Send no events, for an app that only has commands
     #[arg(long, conflicts_with = "event")]
     no_events: bool,
-    /// `invited` sees only the conversations that it is added to, and `team` also all public channels [default for a new app: invited]
+    /// The app's access: `invited` covers only the conversations that it is added to, and `team` also covers all public
+    /// channels [default for a new app: invited]
     #[arg(long, value_parser = ["invited", "team"])]
     reach: Option<String>,
     /// Whether the app gets the messages, clicks and other events of guests [default for a new app: deny]

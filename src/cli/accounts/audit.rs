@@ -15,10 +15,10 @@ use std::process::ExitCode;
 
 #[derive(Debug, Args)]
 pub struct Audit {
-    /// How many entries, counted from the newest one
+    /// The number of entries to show, counted from the newest
     #[arg(long, default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..))]
     limit: u32,
-    /// All entries
+    /// Show all entries
     #[arg(long, conflicts_with = "limit")]
     all: bool,
     /// Only the entries by this user, or about this user
@@ -27,10 +27,10 @@ pub struct Audit {
     /// Only the entries of these types, such as admin_made,signed_in
     #[arg(long = "type", value_name = "TYPES")]
     types: Option<String>,
-    /// Only the entries from this day or instant on. A day, such as 2030-01-02, is in UTC
+    /// Only the entries from this date or time on. A date, such as 2030-01-02, is in UTC
     #[arg(long, value_name = "TIME", value_parser = time)]
     since: Option<Timestamp>,
-    /// Only the entries before this day or instant
+    /// Only the entries before this date or time
     #[arg(long, value_name = "TIME", value_parser = time)]
     until: Option<Timestamp>,
     #[command(flatten)]

@@ -22,7 +22,7 @@ pub struct Auth {
 
 #[derive(Debug, Subcommand)]
 enum AuthCommand {
-    /// Close the cluster permanently: it cannot be opened again
+    /// Require sign-in for all clients. This cannot be undone
     On,
     #[command(flatten)]
     Rules(sign_in::Command),

@@ -30,9 +30,13 @@ pub struct Arguments {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Add a picture, or all pictures of a folder or a zip. Each is named after its file, and present names stay
+    /// Add a picture, or all pictures in a folder or a zip
+    ///
+    /// Each emoji is named after its file, and existing emoji are not replaced. The command does not shrink pictures.
+    /// It lists each file that it refuses, and then exits with code 1. Backups include custom emoji, but exports do
+    /// not.
     Add {
-        /// PNG, JPEG, GIF or WebP, each of up to 128 KiB and 1,024 pixels a side
+        /// PNG, JPEG, GIF or WebP, each at most 128 KiB and 1,024 pixels per side
         path: PathBuf,
     },
     /// Add another name for a custom or a standard emoji

@@ -45,10 +45,10 @@ enum GroupCommand {
     Change {
         #[command(flatten)]
         named: Named,
-        /// A new handle. The former one goes on working
+        /// A new name for mentions. The old name keeps working
         #[arg(long, value_name = "HANDLE")]
         rename: Option<String>,
-        /// Take this member out. It can be repeated
+        /// Remove this member. May be repeated
         #[arg(long, value_name = "HANDLE", value_delimiter = ',')]
         remove: Vec<String>,
         #[command(flatten)]
@@ -65,19 +65,19 @@ enum GroupCommand {
 
 #[derive(Debug, Args)]
 struct Named {
-    /// The group's handle, such as backend
+    /// The group's name for mentions, such as backend
     handle: String,
 }
 
 #[derive(Debug, Args)]
 struct Flags {
-    /// The name that people see. An empty text takes it away
+    /// The display name. An empty value removes it
     #[arg(long)]
     title: Option<String>,
-    /// A new member. It can be repeated
+    /// Add this member. May be repeated
     #[arg(long, value_name = "HANDLE", value_delimiter = ',')]
     add: Vec<String>,
-    /// All public channels that the members join. An empty text names none
+    /// The complete list of public channels that the members join. An empty value clears it
     #[arg(long, value_name = "CHANNEL", value_delimiter = ',')]
     channels: Option<Vec<String>>,
     /// The role that the members get

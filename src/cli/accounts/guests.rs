@@ -23,10 +23,11 @@ use serde_json::json;
 
 #[derive(Debug, Args)]
 pub struct GuestFlags {
-    /// All public channels of the guest. For a private one, use `lockstep user admit` [default: the present ones]
+    /// The complete list of the guest's public channels. For a private one, use `lockstep user admit`
+    /// [default: unchanged]
     #[arg(long, value_name = "CHANNEL", value_delimiter = ',')]
     channels: Option<Vec<String>>,
-    /// The guest's last day, in UTC, or an instant, or `never` [default: the present one, or else never]
+    /// When the guest's access expires: the last day in UTC, a time, or `never` [default: unchanged, initially never]
     #[arg(long, value_name = "DAY")]
     until: Option<String>,
 }

@@ -21,7 +21,7 @@ use std::process::ExitCode;
 pub struct Retain {
     /// The channel: its name, or the title of a private one
     channel: String,
-    /// For how many days it keeps its messages; 0 for ever
+    /// The number of days to keep messages, or 0 to keep them forever
     #[arg(value_parser = clap::value_parser!(u64).range(..=36_500))]
     days: u64,
     #[command(flatten)]

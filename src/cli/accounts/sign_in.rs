@@ -27,33 +27,33 @@ const SECRET_BYTES_MAX: usize = 4_096;
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Show the rules for the sign-in, and the redirect address for a provider
+    /// Show the sign-in settings, and the redirect URL for an identity provider
     Show,
-    /// Set up single sign-on with OpenID Connect. It replaces all earlier values
+    /// Set up single sign-on with OpenID Connect. This replaces all earlier values
     Sso(Box<Sso>),
-    /// Replace only the client's secret
+    /// Replace only the client secret
     SsoSecret {
-        /// A file with the new secret. It is read only now
+        /// A file with the new secret. It is read once, by this command
         #[arg(value_parser = typed_path())]
         file: PathBuf,
     },
-    /// End single sign-on, and switch passwords on
+    /// Turn single sign-on off, and turn passwords on
     SsoOff,
-    /// Choose whether the people of single sign-on may have passkeys
+    /// Choose whether users of single sign-on may have passkeys
     SsoPasskeys {
         /// With `on`, their passkeys work while the provider is down
         #[arg(value_parser = ["on", "off"])]
         rule: String,
     },
-    /// Choose the users who may sign in with a password
+    /// Choose who may sign in with a password
     Passwords {
         /// Everybody, only admins, or nobody
         #[arg(value_parser = PasswordUse::ALL.map(PasswordUse::name))]
         rule: String,
     },
-    /// Choose whether a password needs a one-time code
+    /// Choose whether signing in with a password requires two-factor authentication
     SecondFactor {
-        /// `required` signs out all users who have a password and no second factor
+        /// `required` signs out all users who have a password but no two-factor authentication
         #[arg(value_parser = ["required", "optional"])]
         rule: String,
     },
@@ -61,39 +61,41 @@ pub enum Command {
 
 #[derive(Debug, Args)]
 pub struct Sso {
-    /// The provider's issuer, such as `https://accounts.google.com`
+    /// The provider's issuer URL, such as `https://accounts.google.com`
     issuer: String,
-    /// The id that the provider gave to Lockstep
+    /// The client id that the provider assigned to Lockstep
     #[arg(long, value_name = "ID", value_parser = clap::builder::NonEmptyStringValueParser::new())]
     client_id: String,
-    /// A file with the client's secret. It is read only now
+    /// A file with the client secret. It is read once, by this command
     #[arg(long, value_name = "FILE", value_parser = typed_path())]
     client_secret_file: PathBuf,
-    /// The provider's name on the button. The default is its host
+    /// The provider's name on the sign-in button [default: its host name]
     #[arg(long)]
     name: Option<String>,
-    /// Allow people with a verified address of this domain. It can be repeated
+    /// Allow people with a verified email address in this domain. May be repeated
     #[arg(long, value_delimiter = ',', value_parser = domain)]
     domain: Vec<String>,
-    /// Allow the members of this group. It can be repeated
+    /// Allow the members of this group. May be repeated
     #[arg(long)]
     group: Vec<String>,
-    /// Allow every user of the provider. It is refused for a public provider, such as Google
+    /// Allow every user of the provider. Not allowed for a public provider, such as Google
     #[arg(long, conflicts_with_all = ["domain", "group"])]
     anyone: bool,
     /// The claim that lists a person's groups
     #[arg(long, value_name = "CLAIM", default_value = "groups")]
     groups_claim: String,
-    /// A scope beside openid, email and profile. It can be repeated
+    /// A scope to request in addition to openid, email and profile. May be repeated
     #[arg(long)]
     scope: Vec<String>,
-    /// Count an address as verified if the provider does not say. Its users must be unable to change theirs
+    /// Treat an email address as verified if the provider does not say whether it is. Use this only if users cannot
+    /// change their address there
     #[arg(long)]
     trust_addresses: bool,
-    /// Count an address as verified even if the provider denies it, as Authentik does. The same condition holds
+    /// Treat an email address as verified even if the provider says that it is not, as Authentik does. Use this only if
+    /// users cannot change their address there
     #[arg(long)]
     ignore_verification: bool,
-    /// At each sign-in, follow the person's groups whose names begin with the prefix. Without a prefix, follow all
+    /// At each sign-in, sync the person's groups whose names begin with this prefix. Without a prefix, sync all groups
     #[arg(long, value_name = "PREFIX", num_args = 0..=1, require_equals = true, default_missing_value = "")]
     sync_groups: Option<String>,
     /// Do not contact the provider from this machine

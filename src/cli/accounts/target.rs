@@ -21,7 +21,7 @@ pub struct Target {
     /// Seconds to retry while the cluster is unavailable
     #[arg(long = "patience", value_name = "SECONDS", default_value_t = 30, global = true)]
     timeout: u64,
-    /// Print the answer as JSON
+    /// Print the result as JSON
     #[arg(long, global = true)]
     pub json: bool,
 }

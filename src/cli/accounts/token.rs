@@ -24,19 +24,19 @@ pub struct Token {
 enum ScopeName {
     /// All permissions of the user
     All,
-    /// Only to read
+    /// Read only
     Read,
-    /// Only to post
+    /// Post only
     Post,
 }
 
 #[derive(Debug, Subcommand)]
 enum TokenCommand {
-    /// Create a token for a program, and print it. It is shown once
+    /// Create an API token, and print it. It is shown only once
     Create {
-        /// The user that the program acts for
+        /// The user that the token acts as
         handle: String,
-        /// A name for the program
+        /// A name for the token, such as that of the program that uses it
         name: String,
         /// The permissions of the token
         #[arg(long, value_enum, default_value = "all")]
@@ -44,12 +44,12 @@ enum TokenCommand {
     },
     /// List the tokens of a user
     List {
-        /// The user
+        /// The username
         handle: String,
     },
-    /// Revoke a token: it is refused at once, at every gateway
+    /// Revoke a token. Every gateway refuses it immediately
     Revoke {
-        /// The user
+        /// The username
         handle: String,
         /// The token's id, as `list` shows it
         id: String,

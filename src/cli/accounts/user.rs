@@ -42,35 +42,38 @@ enum UserCommand {
     Manage(Manage),
     #[command(flatten)]
     Access(Access),
-    /// Resume suspended users and apps, or open the accounts of removed users again, with their conversations
+    /// Reactivate suspended users and apps, or removed users with their conversations
+    ///
+    /// A person who has no way left to sign in gets a new password link.
     BringBack {
-        /// The handles. Without one, it lists what is suspended and why
+        /// The usernames. Without any, the command lists what is suspended and why
         handles: Vec<String>,
     },
-    /// Confirm that the people who wait for these accounts are their owners
+    /// Confirm that the people who are waiting to claim these accounts are their owners
     Confirm {
-        /// The handles. Without one, it lists who waits
+        /// The usernames. Without any, the command lists who is waiting
         handles: Vec<String>,
-        /// Confirm in advance that the email address of each unused account, such as an imported one, is still its owner's
+        /// Confirm in advance that the email address of each unused account, such as an imported one, still belongs to
+        /// its owner
         #[arg(long)]
         unused: bool,
-        /// Decide instead that they are newcomers, who get accounts of their own
+        /// Treat them as new people instead, who get their own accounts
         #[arg(long, requires = "handles", conflicts_with = "unused")]
         new: bool,
         #[command(flatten)]
         confirmation: Confirmation,
     },
-    /// Write a zip with a user's account, messages, files and reactions, also those in private conversations
+    /// Export a user's account, messages, files and reactions as a zip, including those in private conversations
     Export {
-        /// The handle
+        /// The username
         handle: String,
         /// The file to write
         #[arg(value_parser = typed_path())]
         file: PathBuf,
     },
-    /// Disable a user, and delete the user's messages, files, reactions and profile for good
+    /// Disable a user, and permanently delete their messages, files, reactions and profile
     Erase {
-        /// The handle
+        /// The username
         handle: String,
         #[command(flatten)]
         confirmation: Confirmation,
@@ -79,26 +82,26 @@ enum UserCommand {
 
 #[derive(Debug, Subcommand)]
 enum Manage {
-    /// Add a user, and print the link for the first password
+    /// Add a user, and print the link with which they choose a password
     Add {
-        /// The handle, such as ada. It cannot be changed
+        /// The username, such as ada. It cannot be changed later
         handle: String,
-        /// Let the user manage users and tokens
+        /// Make the user an admin, who can manage users and tokens
         #[arg(long)]
         admin: bool,
-        /// The account is for a program. It gets no password; give it a token with `lockstep token create`
+        /// Create a bot account, which has no password. Give it a token with `lockstep token create`
         #[arg(long, conflicts_with = "email")]
         bot: bool,
-        /// The handle is a name that was used before there were accounts, and may have another form
+        /// Claim a name that was used before sign-in was required. It need not follow the rules for usernames
         #[arg(long)]
         earlier: bool,
-        /// The name that people see, in any script
+        /// The display name, in any script
         #[arg(long, value_name = "NAME")]
         display_name: Option<String>,
-        /// The user's address. It counts as confirmed, and the link is mailed there
+        /// The user's email address. It counts as verified, and the link is sent there
         #[arg(long, value_name = "ADDRESS")]
         email: Option<String>,
-        /// The user sees only the conversations that they are added to, and the people in these
+        /// Make the user a guest, who sees only the conversations that they are added to, and the people in them
         #[arg(long, conflicts_with_all = ["admin", "bot"])]
         guest: bool,
         #[command(flatten)]
@@ -106,54 +109,59 @@ enum Manage {
     },
     /// List the users
     List,
-    /// End the access and the role of a user, and list the secrets that the user knows. Messages stay
+    /// Revoke a user's access and role. Their messages are kept
+    ///
+    /// The command lists the secrets that the user knows, and the channels that lose their last member or their
+    /// creator.
     Disable {
-        /// The handle
+        /// The username
         handle: String,
     },
-    /// Print a link for a new password
+    /// Print a password reset link
     Reset {
-        /// The handle
+        /// The username
         handle: String,
-        /// Also mail the link to the user's address
+        /// Also send the link to the user's email address
         #[arg(long)]
         mail: bool,
-        /// First end all ways into the account: password, second factor, passkeys, sessions, tokens, devices and address.
-        /// Also suspend the accounts, apps and webhooks that it has opened
+        /// Secure a stolen account first
+        ///
+        /// This removes its password, two-factor authentication, passkeys, sessions, tokens, devices and email address.
+        /// It also suspends the accounts, apps and webhooks that the account has created.
         #[arg(long, conflicts_with = "mail")]
         stolen: bool,
-        /// The earliest day or instant at which the thief may have had the account. The default is 30 days ago
+        /// The earliest date or time at which the account may have been stolen [default: 30 days ago]
         #[arg(long, value_name = "TIME", value_parser = super::audit::time, requires = "stolen")]
         since: Option<Timestamp>,
     },
-    /// Remove a user's second factor, and end the user's sessions and the devices that alerts ring
+    /// Reset a user's two-factor authentication, sign them out, and remove their alert devices
     ResetSecondFactor {
-        /// The handle
+        /// The username
         handle: String,
     },
-    /// Remove a user's passkeys, and end the user's sessions and the devices that alerts ring
+    /// Remove a user's passkeys, sign them out, and remove their alert devices
     ResetPasskeys {
-        /// The handle
+        /// The username
         handle: String,
     },
-    /// Change a user's display name or address, or make the user an admin
+    /// Change a user's display name or email address, or make the user an admin
     #[command(group(clap::ArgGroup::new("change").required(true)))]
     Change {
-        /// The handle
+        /// The username
         handle: String,
-        /// The name that people see, in any script. An empty text takes it away
+        /// The display name, in any script. An empty value removes it
         #[arg(long, value_name = "NAME", group = "change")]
         display_name: Option<String>,
-        /// The user's address. It counts as confirmed. An empty text takes it away
+        /// The user's email address. It counts as verified. An empty value removes it
         #[arg(long, value_name = "ADDRESS", group = "change")]
         email: Option<String>,
-        /// Whether the user manages users and tokens
+        /// Whether the user is an admin, who can manage users and tokens
         #[arg(long, value_name = "BOOL", group = "change", action = clap::ArgAction::Set)]
         admin: Option<bool>,
     },
-    /// Add a user to a private channel from outside, for instance when all members have left
+    /// Add a user to a private channel without being a member, for example after all members have left
     Admit {
-        /// The handle
+        /// The username
         handle: String,
         /// The channel's title, or its generated name, as `user channels` shows them
         channel: String,
@@ -164,21 +172,21 @@ enum Manage {
 
 #[derive(Debug, Subcommand)]
 enum Access {
-    /// Make a user a guest, who sees only their own conversations, or set a guest's channels and last day anew
+    /// Make a user a guest, who sees only their own conversations, or change a guest's channels and expiry date
     Guest {
-        /// The handle
+        /// The username
         handle: String,
         #[command(flatten)]
         flags: GuestFlags,
     },
-    /// Make a guest a member
+    /// Make a guest a full member
     Member {
-        /// The handle
+        /// The username
         handle: String,
     },
-    /// End the block of a user, who has access again if the company's directory lists them as active
+    /// Unblock a user, who regains access if the company's directory lists them as active
     Unblock {
-        /// The handle
+        /// The username
         handle: String,
     },
 }

@@ -30,15 +30,16 @@ pub struct Webhook {
 
 #[derive(Debug, Subcommand)]
 enum WebhookCommand {
-    /// Create a webhook, and print its address once. Anyone with the address can post
+    /// Create an incoming webhook, and print its URL once. Anyone who has the URL can post
     Create {
-        /// The channel to which it posts. With accounts, it must exist. A message may name another public one
+        /// The channel to post to. In a cluster with accounts, it must exist. A message can name another public channel
         channel: String,
-        /// The user whose name the messages have
+        /// The user that the messages are posted as
         #[arg(long, value_name = "HANDLE", default_value_t = UserName::webhook().to_string())]
         user: String,
     },
-    /// Give a webhook a new secret for GitHub, GitLab or Gitea, and print it once. Requests without it are then refused
+    /// Give a webhook a new secret for GitHub, GitLab or Gitea, and print it once. Requests without the secret are then
+    /// refused
     Secret(SecretChange),
 }
 
@@ -46,7 +47,7 @@ enum WebhookCommand {
 struct SecretChange {
     /// The webhook's id, from `lockstep token list webhook`
     id: String,
-    /// The user of the webhook
+    /// The user that owns the webhook
     #[arg(long, value_name = "HANDLE", default_value_t = UserName::webhook().to_string())]
     user: String,
     /// Read the secret from standard input

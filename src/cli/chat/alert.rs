@@ -24,27 +24,28 @@ pub struct Arguments {
 
 #[derive(Debug, Subcommand)]
 enum AlertCommand {
-    /// List the open alerts: the firing ones first, and in each state the newest last. Times are in UTC
+    /// List the open alerts, firing ones first, and oldest first within each state. Times are in UTC
     List(List),
     /// Show an alert with its timeline. Times are in UTC
     Show(Named),
-    /// Open an alert, which rings an on-call team
+    /// Open an alert, which pages an on-call team
     Page(New),
-    /// Acknowledge an alert, which stops its steps and its rings
+    /// Acknowledge an alert, which stops its escalation and paging
     ///
-    /// It also succeeds if somebody else was first. The output names that person, and the members that it covers
+    /// The command also succeeds if somebody else acknowledged it first. The output names that person, and what the
+    /// acknowledgement covers.
     Ack(Answer),
-    /// Acknowledge an alert for a time, after which it rings again
+    /// Acknowledge an alert for a limited time, after which it pages again
     Snooze(Snooze),
     /// Resolve an alert. If its source fires again, that opens a new one
     Resolve(Answer),
-    /// Ring the next step now, also for an acknowledged alert
+    /// Page the next step of the policy now, even if the alert is acknowledged
     ///
-    /// The exit code is 1 if the alert is resolved
+    /// The exit code is 1 if the alert is resolved.
     Escalate(Act),
     /// Print an alert, its timeline and its replies as Markdown
     Export(Named),
-    /// Show who is on call in each team, and the gaps of the next 14 days
+    /// Show who is on call in each team, and any gaps in the next 14 days
     OnCall(Target),
 }
 
@@ -56,7 +57,7 @@ struct List {
     /// Only the alerts of this on-call team
     #[arg(long, value_name = "HANDLE")]
     team: Option<String>,
-    /// The most alerts
+    /// The maximum number of alerts to list
     #[arg(long, default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..))]
     limit: u32,
     #[command(flatten)]
@@ -73,9 +74,9 @@ struct Named {
 
 #[derive(Debug, Args)]
 struct New {
-    /// The handle of the team's group, such as payments
+    /// The name of the team's group, such as payments
     team: String,
-    /// The trouble, in one line of plain text
+    /// The problem, in one line of plain text
     title: String,
     /// Details, as plain text
     #[arg(long, allow_hyphen_values = true)]
@@ -97,7 +98,7 @@ struct Answer {
     /// The alert's id, such as 1700000000.000123
     #[arg(required_unless_present = "all")]
     id: Option<String>,
-    /// All open alerts. It prints them, and leaves later ones alone
+    /// Apply to all alerts that are open now, and print them
     #[arg(long, conflicts_with = "id")]
     all: bool,
     /// With --all: only the alerts of this on-call team
@@ -109,7 +110,7 @@ struct Answer {
 
 #[derive(Debug, Args)]
 struct Snooze {
-    /// Up to a day
+    /// The duration in minutes, up to one day
     #[arg(long, default_value_t = 60, value_parser = clap::value_parser!(u32).range(1..=1_440))]
     minutes: u32,
     #[command(flatten)]

@@ -24,16 +24,16 @@ const VARIABLES: &str = "A gateway of a closed cluster needs a token in LOCKSTEP
 #[derive(Clone, Debug, Args)]
 #[command(after_help = VARIABLES)]
 pub struct Target {
-    /// The gateways to ask, with commas between them [default: LOCKSTEP_GATEWAY, else http://127.0.0.1:8080]
+    /// The gateways to connect to, separated by commas [default: LOCKSTEP_GATEWAY, else http://127.0.0.1:8080]
     #[arg(long, value_name = "URL,...", value_parser = addresses)]
     gateway: Option<String>,
-    /// The user name [default: LOCKSTEP_USER, else anonymous]
+    /// The username [default: LOCKSTEP_USER, else anonymous]
     #[arg(long, value_name = "NAME", allow_hyphen_values = true)]
     user: Option<String>,
     /// Seconds to retry while the cluster is unavailable [default: 30; 1 for a read if no gateway is reachable]
     #[arg(long = "patience", value_name = "SECONDS")]
     pub timeout: Option<u64>,
-    /// Print the answer as JSON
+    /// Print the result as JSON
     #[arg(long)]
     pub json: bool,
 }

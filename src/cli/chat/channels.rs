@@ -17,7 +17,7 @@ use std::process::ExitCode;
 pub struct Arguments {
     /// Show or change only this channel
     channel: Option<String>,
-    /// Create this channel instead, unless it exists
+    /// Create this channel, unless it exists
     #[arg(long, value_name = "NAME", conflicts_with = "channel")]
     create: Option<String>,
     /// List the deleted channels instead, with the time until which each can be restored
@@ -26,7 +26,7 @@ pub struct Arguments {
     /// Delete the channel with all its messages. An admin can restore it for 30 days
     #[arg(long, requires = "channel", conflicts_with_all = ["Changes", "restore"])]
     delete: bool,
-    /// Bring a deleted channel back
+    /// Restore a deleted channel
     #[arg(long, requires = "channel")]
     restore: bool,
     #[command(flatten)]
@@ -39,16 +39,16 @@ pub struct Arguments {
 
 #[derive(Debug, Args)]
 struct Changes {
-    /// The title of the channel, for people; "" takes it away
+    /// The channel's title. An empty value removes it
     #[arg(long, value_name = "TEXT", requires = "channel", allow_hyphen_values = true)]
     title: Option<String>,
-    /// The topic of the channel; "" takes it away
+    /// The channel's topic. An empty value removes it
     #[arg(long, value_name = "TEXT", requires = "channel", allow_hyphen_values = true)]
     topic: Option<String>,
-    /// Archive the channel: nobody can post there, and its messages stay
+    /// Archive the channel. Its messages are kept, but nobody can post in it
     #[arg(long, requires = "channel")]
     archive: bool,
-    /// Bring the channel back from the archive
+    /// Unarchive the channel
     #[arg(long, requires = "channel", conflicts_with = "archive")]
     unarchive: bool,
     /// Make the channel private, so that only its members see it. This cannot be undone

@@ -15,16 +15,16 @@ use std::process::ExitCode;
 pub struct Arguments {
     /// Show the members of this channel, such as GABCDEFGHIJKLMNOPQRST
     channel: Option<String>,
-    /// Begin a private channel with this title
+    /// Create a private channel with this title
     #[arg(long, value_name = "TITLE", conflicts_with = "channel", allow_hyphen_values = true)]
     create: Option<String>,
-    /// The other members, with commas between them; without --create, this begins a direct conversation
+    /// The other members, separated by commas. Without --create, this starts a direct conversation
     #[arg(long = "with", value_name = "HANDLE,...", value_delimiter = ',', conflicts_with = "channel")]
     members: Vec<String>,
     /// Add a member to the channel
     #[arg(long, value_name = "HANDLE", requires = "channel")]
     add: Option<String>,
-    /// Remove a member from the channel, or yourself
+    /// Remove a member, or yourself, from the channel
     #[arg(long, value_name = "HANDLE", requires = "channel", conflicts_with = "add")]
     remove: Option<String>,
     #[command(flatten)]

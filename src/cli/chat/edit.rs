@@ -12,7 +12,7 @@ use std::process::ExitCode;
 pub struct Edit {
     /// The message's id, such as 1700000000.000123
     id: String,
-    /// The new text; `-` reads it from the standard input
+    /// The new text, or `-` to read it from standard input
     text: String,
     /// The idempotency key of an earlier attempt, to retry it safely
     #[arg(long)]

@@ -12,7 +12,7 @@ use std::process::ExitCode;
 
 #[derive(Debug, Args)]
 pub struct Arguments {
-    /// Which channel
+    /// The channel
     channel: String,
     #[command(flatten)]
     page: Page,
@@ -23,7 +23,7 @@ pub struct Arguments {
 /// The paging arguments.
 #[derive(Debug, Args)]
 pub struct Page {
-    /// How many messages: 1 to 1000
+    /// The number of messages, from 1 to 1000
     #[arg(long, default_value_t = 50)]
     limit: u32,
     /// Only messages before this id or UTC time. For an imported message, the time of the import counts
@@ -32,7 +32,7 @@ pub struct Page {
     /// Only messages after this id or UTC time
     #[arg(long, value_name = "ID")]
     after: Option<String>,
-    /// The first messages instead of the last
+    /// Show the oldest messages instead of the newest
     #[arg(long)]
     oldest: bool,
 }

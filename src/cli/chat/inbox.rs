@@ -21,7 +21,7 @@ pub struct Arguments {
     /// Mark the message with this id as done, and show nothing
     #[arg(long, value_name = "ID", conflicts_with = "saved")]
     done: Option<String>,
-    /// How many messages: 1 to 1000
+    /// The number of messages, from 1 to 1000
     #[arg(long, default_value_t = 50)]
     limit: u32,
     #[command(flatten)]

@@ -21,17 +21,19 @@ use std::process::ExitCode;
 #[derive(Debug, Args)]
 pub struct Arguments {
     /// The channel. '#name' always means the public one
+    ///
+    /// For a private channel, use the name that `lockstep conversations` prints, not its title.
     channel: String,
-    /// The text; `-` reads it from the standard input
+    /// The text, or `-` to read it from standard input
     #[arg(allow_hyphen_values = true)]
     text: String,
-    /// The id of a message that this one answers
+    /// The id of the message to reply to
     #[arg(long, value_name = "ID")]
     thread: Option<String>,
     /// Show the reply in the channel, too
     #[arg(long, requires = "thread")]
     broadcast: bool,
-    /// A file to attach; for several files, repeat this
+    /// A file to attach. May be repeated
     #[arg(long = "file", value_name = "PATH")]
     files: Vec<PathBuf>,
     /// The idempotency key of an earlier attempt, to retry it safely

@@ -13,7 +13,7 @@ pub struct Arguments {
     /// The reaction's name, such as tada or +1
     #[arg(allow_hyphen_values = true)]
     name: String,
-    /// Take the reaction back
+    /// Remove the reaction
     #[arg(long)]
     remove: bool,
     /// The idempotency key of an earlier attempt, to retry it safely

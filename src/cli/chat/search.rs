@@ -13,13 +13,13 @@ use std::process::ExitCode;
 
 #[derive(Debug, Args)]
 pub struct Arguments {
-    /// The words: a message must have all of them. Also from:ada, in:general, and '"words in this order"'
+    /// The words that a message must all contain. You can also use from:ada, in:general, and '"words in this order"'
     #[arg(required = true)]
     words: Vec<String>,
-    /// How many messages
+    /// The maximum number of messages
     #[arg(long, default_value_t = 20, value_parser = clap::value_parser!(u32).range(1..=1000))]
     limit: u32,
-    /// Only messages before this one's id
+    /// Only messages before this id
     #[arg(long, value_name = "ID")]
     before: Option<String>,
     #[command(flatten)]

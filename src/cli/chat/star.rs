@@ -10,7 +10,7 @@ use std::process::ExitCode;
 pub struct Arguments {
     /// The message's id, such as 1700000000.000123
     id: String,
-    /// Take the star back
+    /// Remove the star
     #[arg(long)]
     remove: bool,
     /// The idempotency key of an earlier attempt, to retry it safely

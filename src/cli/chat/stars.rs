@@ -10,9 +10,9 @@ use std::process::ExitCode;
 
 #[derive(Debug, Args)]
 pub struct Arguments {
-    /// Which channel [default: what you starred in all channels]
+    /// The channel [default: your stars in all channels]
     channel: Option<String>,
-    /// Only what this user starred
+    /// Only the messages that this user starred
     #[arg(long, value_name = "NAME", requires = "channel")]
     by: Option<String>,
     #[command(flatten)]

@@ -13,7 +13,7 @@ use std::process::ExitCode;
 
 #[derive(Debug, Args)]
 pub struct Arguments {
-    /// Which channels [default: all]
+    /// The channels to follow [default: all]
     channels: Vec<String>,
     /// Begin after this position, as `--json` shows it in `id` [default: now]
     #[arg(long, value_name = "POSITION")]

@@ -28,13 +28,14 @@ const CLIENTS_FILE: &str = "authority-for-clients.pem";
 
 #[derive(Debug, Args)]
 pub struct Arguments {
-    /// Where the files go, such as /var/lib/lockstep. It must be new, or empty
+    /// The directory for the files, such as /var/lib/lockstep. It must be new or empty
     #[arg(value_parser = typed_path())]
     dir: PathBuf,
-    /// The hosts of the data nodes, with commas between them. Several on one host need ports, such as 10.0.0.1:7102
+    /// The hosts of the data nodes, separated by commas. Nodes on the same host need different ports, such as
+    /// 10.0.0.1:7102
     #[arg(long, value_name = "HOST", value_delimiter = ',', required = true, value_parser = parse_endpoint(NODE_PORT))]
     nodes: Vec<HostPort>,
-    /// The hosts of the gateways. Clients use port 8080, or the one that is given
+    /// The hosts of the gateways. Clients connect to port 8080, unless you give another port
     #[arg(long, value_name = "HOST", value_delimiter = ',', required = true, value_parser = parse_endpoint(CLIENT_PORT))]
     gateways: Vec<HostPort>,
 }

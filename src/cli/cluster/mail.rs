@@ -27,9 +27,9 @@ pub struct Arguments {
 
 #[derive(Debug, Subcommand)]
 enum MailCommand {
-    /// Send a test mail with the settings of a gateway
+    /// Send a test email with the settings of a gateway
     Test {
-        /// The receiver, such as ada@example.org
+        /// The recipient, such as ada@example.org
         address: String,
         /// The settings of a gateway [default: LOCKSTEP_CONFIG, or the installed file]
         #[arg(long, value_name = "FILE", value_parser = typed_path())]

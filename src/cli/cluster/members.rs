@@ -48,7 +48,8 @@ pub struct Remove {
     /// A data node's id, such as 3 or node-3, or a gateway's name. For a gateway named like a node: gateway:node-3
     #[arg(value_parser = voter, required_unless_present = "machine")]
     node: Option<Voter>,
-    /// Instead, remove all that runs on this machine, and replace the cluster's secret. Give its address or its name, as the page shows them
+    /// Remove everything that runs on this machine instead, and replace the cluster's secret. Give the machine's IP
+    /// address or name, as the web app shows it
     #[arg(long, value_name = "MACHINE", conflicts_with = "node")]
     machine: Option<String>,
     #[command(flatten)]

@@ -31,7 +31,7 @@ const PID_FILE_BYTES_MAX: u64 = 32;
 /// The arguments of `node` and `gateway`.
 #[derive(Debug, Args)]
 pub struct Arguments {
-    /// The settings that differ from config/default.toml
+    /// A file with the settings that differ from config/default.toml
     #[arg(long, value_name = "FILE", value_parser = typed_path())]
     pub config: PathBuf,
     /// Keep this process's id in this file while it runs

@@ -14,7 +14,7 @@ pub struct Arguments {
     /// Only list the items
     #[arg(long, conflicts_with = "forget")]
     list: bool,
-    /// Empty the list instead. Timers, retention and mails with a link are still tried again
+    /// Clear the list instead. Timers, retention and emails with a link are still retried
     #[arg(long)]
     forget: bool,
     #[command(flatten)]

@@ -16,7 +16,7 @@ use std::process::ExitCode;
 
 #[derive(Debug, Args)]
 pub struct Arguments {
-    /// Take the preparation back
+    /// Cancel the preparation
     #[arg(long)]
     end: bool,
     #[command(flatten)]

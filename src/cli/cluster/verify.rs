@@ -44,13 +44,16 @@ pub struct Arguments {
     /// How long each node may take to read its data
     #[arg(long = "patience", value_name = "SECONDS", default_value_t = 3_600)]
     timeout: u64,
-    /// Also check all files in the bucket, and the last nightly backup. The exit code is 0 only if all is whole
+    /// Also check all files in the bucket, and the last nightly backup
+    ///
+    /// The exit code is 0 only if every part is intact and was fully checked. Without a nightly backup from the last 36
+    /// hours, it is 1.
     #[arg(long)]
     all: bool,
-    /// With --all: a file with the recovery key, to decrypt and read that whole backup
+    /// With --all: a file with the recovery key, to decrypt and read that backup in full
     #[arg(long, value_name = "FILE", requires = "all", value_parser = typed_path())]
     key_file: Option<PathBuf>,
-    /// Print the answer as JSON
+    /// Print the result as JSON
     #[arg(long)]
     json: bool,
 }

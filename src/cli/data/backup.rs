@@ -52,10 +52,13 @@ pub struct Backup {
     /// Instead of a file, make the backup of `lockstep set backups` now, and wait for it
     #[arg(long, conflicts_with_all = ["file", "since", "level", "last_resort", "json"])]
     now: bool,
-    /// With --now: read all earlier parts back, and send the damaged ones again
+    /// With --now: read back all earlier parts, and upload any damaged ones again
     #[arg(long, requires = "now", conflicts_with = "file")]
     check_all: bool,
-    /// Write only the changes since this earlier backup, if the log still has them
+    /// Write an incremental backup, with only the changes since this earlier backup
+    ///
+    /// It also contains texts that were deleted in the meantime. The log is truncated once a day. If it no longer
+    /// reaches back to the earlier backup, the command makes a full backup and says so.
     #[arg(long, value_name = "EARLIER", value_parser = typed_path())]
     since: Option<PathBuf>,
     /// Compress with this zstd level, 1 to 19: the file is smaller, and the backup takes longer
@@ -68,7 +71,7 @@ pub struct Backup {
     /// Seconds to wait while the cluster has no primary
     #[arg(long = "patience", value_name = "SECONDS", default_value_t = TIMEOUT_S)]
     timeout: u64,
-    /// Print the answer as JSON
+    /// Print the result as JSON
     #[arg(long, global = true)]
     json: bool,
 }
@@ -77,8 +80,8 @@ pub struct Backup {
 enum BackupCommand {
     /// Check backups for damage, and describe their contents
     Check {
-        /// One backup; or a full backup and its incremental backups, in order, as `restore` takes them; or the
-        /// address of `lockstep set backups`
+        /// One backup, or a full backup and its incremental backups in order, or the location that was given to
+        /// `lockstep set backups`
         #[arg(required = true, value_name = "FILE", value_parser = typed_path())]
         files: Vec<PathBuf>,
         #[command(flatten)]

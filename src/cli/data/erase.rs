@@ -30,16 +30,17 @@ const BACKUPS: &str =
 pub struct Arguments {
     #[command(flatten)]
     config: SettingsFile,
-    /// How long to wait for the data nodes. They go on after this time
+    /// How long to wait for the data nodes. They continue erasing after the timeout
     #[arg(long = "patience", value_name = "SECONDS", default_value_t = 3_600)]
     timeout: u64,
-    /// Also fail if another place may keep deleted data, such as the backups or a former folder of the bucket
+    /// Also fail if deleted data may remain elsewhere, such as in the backups or in a former folder of the bucket
     #[arg(long)]
     strict: bool,
-    /// Then make a new backup at the address of `lockstep set backups`, and delete this cluster's earlier ones for good
+    /// Afterwards, make a new backup at the location of `lockstep set backups`, and permanently delete this cluster's
+    /// earlier ones
     #[arg(long)]
     delete_earlier_backups: bool,
-    /// Print the answer as JSON
+    /// Print the result as JSON
     #[arg(long)]
     json: bool,
     #[command(flatten)]

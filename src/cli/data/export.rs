@@ -44,7 +44,7 @@ pub struct Export {
 
 #[derive(Debug, Subcommand)]
 enum ExportCommand {
-    /// A zip as Slack's export makes it. `lockstep import slack` reads all of it
+    /// A zip in the format of Slack's export. `lockstep import slack` reads all of it
     Slack(ExportArguments),
     /// A line of JSON for each message, as the HTTP API shows it
     Jsonl(ExportArguments),
@@ -58,14 +58,14 @@ struct ExportArguments {
     /// Only this channel: its name, or with --private the title of a private one. May be repeated
     #[arg(long, value_name = "CHANNEL")]
     channel: Vec<String>,
-    /// Private channels and direct conversations, too
+    /// Include private channels and direct conversations
     #[arg(long)]
     private: bool,
     #[command(flatten)]
     config: SettingsFile,
     #[arg(long, help = LAST_RESORT)]
     last_resort: bool,
-    /// Print the answer as JSON
+    /// Print the result as JSON
     #[arg(long)]
     json: bool,
 }

@@ -54,13 +54,17 @@ pub struct Import {
 
 #[derive(Debug, Subcommand)]
 enum ImportCommand {
-    /// An export of Slack, as JSON: the zip, or the folder where it was unpacked
+    /// Import a Slack export in JSON format: the zip, or the folder where it was unpacked
+    ///
+    /// If the export is a .tar.gz, or a zip that uses bzip2 or LZMA, unpack it first.
     Slack(Slack),
-    /// A bulk export of Mattermost: the zip, the folder where it was unpacked, or its import.jsonl
+    /// Import a Mattermost bulk export: the zip, the folder where it was unpacked, or its import.jsonl
+    ///
+    /// For a bare import.jsonl, files are read from the directories `data` and `exported_emoji` beside it.
     Mattermost(Mattermost),
-    /// Show the imports of the cluster
+    /// List the cluster's imports
     List(undo::List),
-    /// Remove the messages that an import brought. Accounts, and messages written here, stay
+    /// Remove the messages of an import. Accounts, and messages written in Lockstep, are kept
     Undo(undo::Undo),
 }
 

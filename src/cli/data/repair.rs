@@ -30,7 +30,7 @@ pub struct Arguments {
     /// The folder or the bucket of the backups [default: that of `lockstep set backups`]
     #[arg(value_parser = typed_path())]
     address: Option<PathBuf>,
-    /// A file with the recovery key [default: it is asked for]
+    /// A file with the recovery key [default: prompt for it]
     #[arg(long, value_name = "FILE", value_parser = typed_path())]
     key_file: Option<PathBuf>,
     #[command(flatten)]

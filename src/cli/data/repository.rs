@@ -52,10 +52,10 @@ pub struct Access {
     /// For a bucket: the id of the access key [default: AWS_ACCESS_KEY_ID]
     #[arg(long, value_name = "ID")]
     access_key: Option<String>,
-    /// For a bucket: a file with the secret of the access key [default: AWS_SECRET_ACCESS_KEY, else it is asked for]
+    /// For a bucket: a file with the secret access key [default: AWS_SECRET_ACCESS_KEY, else prompt for it]
     #[arg(long, value_name = "FILE", value_parser = typed_path())]
     secret_file: Option<PathBuf>,
-    /// For a bucket: its region [default: taken from the address, or from the server]
+    /// For a bucket: its region [default: taken from the URL, or from the server]
     #[arg(long)]
     region: Option<String>,
 }
@@ -96,19 +96,19 @@ impl Access {
 // The flags that open a backup in a repository.
 #[derive(Debug, Args)]
 pub struct Opening {
-    /// For an address: a file with the recovery key [default: it is asked for]
+    /// For nightly backups: a file with the recovery key [default: prompt for it]
     #[arg(long, value_name = "FILE", value_parser = typed_path())]
     key_file: Option<PathBuf>,
-    /// For an address: take the last backup of this day or minute in UTC, such as 2030-01-02 or 2030-01-02T03:00, or the
-    /// one with this name [default: the newest one]
+    /// For nightly backups: use the last backup of this day or minute in UTC, such as 2030-01-02 or 2030-01-02T03:00,
+    /// or the one with this name [default: the newest one]
     #[arg(long, value_name = "TIME")]
     at: Option<String>,
-    /// For an address: leave out the files whose parts are missing or damaged
+    /// For nightly backups: skip the files whose parts are missing or damaged
     #[arg(long)]
     skip_damaged_files: bool,
     #[command(flatten)]
     access: Access,
-    /// For a bucket: also trust the authorities of this PEM file
+    /// For a bucket: also trust the certificate authorities in this PEM file
     #[arg(long, value_name = "FILE", value_parser = typed_path())]
     trust: Option<PathBuf>,
 }

@@ -63,7 +63,8 @@ const OTHER_NODES: &str = "Then start the other data nodes, each with an empty d
 
 #[derive(Debug, Args)]
 pub struct Restore {
-    /// The address of `lockstep set backups`; or a full backup, and then its incremental backups, in order
+    /// The location that was given to `lockstep set backups`, or a full backup followed by its incremental backups in
+    /// order
     #[arg(required = true, value_name = "BACKUP", value_parser = typed_path())]
     files: Vec<PathBuf>,
     /// The settings of the new cluster's first data node. Its data directory must be empty [default: LOCKSTEP_CONFIG,
@@ -73,16 +74,19 @@ pub struct Restore {
     /// For a stopped server of `serve` or `service`: move its data into a folder `before-…`
     #[arg(long)]
     replace: bool,
-    /// End all browser sessions and password links, and add the restore to the audit log
+    /// Revoke all browser sessions and password links, and record the restore in the audit log
+    ///
+    /// Devices that receive on-call pages stay registered.
     #[arg(long)]
     sign_out: bool,
-    /// Take accounts, credentials, members and settings from the backup, too. That undoes a wrong removal or a thief's work, and every other change of access since the backup
+    /// Also restore accounts, credentials, memberships and settings as they were in the backup. This undoes a mistaken
+    /// removal or an intruder's changes, but also every other change of access since the backup
     #[arg(long)]
     keep_access: bool,
-    /// Print the answer as JSON
+    /// Print the result as JSON
     #[arg(long)]
     json: bool,
-    /// Make a new server that contacts nobody, and that only this machine can open
+    /// Restore into a new test server that contacts nobody, and that only this machine can reach
     #[arg(long)]
     rehearsal: bool,
     #[command(flatten)]

@@ -47,22 +47,22 @@ pub struct Arguments {
     /// The directory for all files of the demo [default: lockstep-data, or lockstep-sample with --sample]
     #[arg(long, value_parser = typed_path())]
     dir: Option<PathBuf>,
-    /// How many data nodes
+    /// The number of data nodes
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=i64::from(NODES_MAX)))]
     data_nodes: u32,
-    /// How many gateways
+    /// The number of gateways
     #[arg(long, default_value_t = 2, value_parser = clap::value_parser!(u32).range(1..=i64::from(GATEWAYS_MAX)))]
     gateways: u32,
-    /// Added to every port, to avoid ports in use; 150 or more beside another demo
+    /// Add this number to every port, to avoid ports in use. Use 150 or more next to another demo
     #[arg(long, default_value_t = 0, value_parser = clap::value_parser!(u32).range(0..=i64::from(PORT_OFFSET_MAX)))]
     port_offset: u32,
     /// Delete the data of an earlier demo in the directory first
     #[arg(long)]
     fresh: bool,
-    /// Close the cluster: users sign in with a password. Prints the first admin's invitation
+    /// Require sign-in with a password, and print the first admin's invitation link
     #[arg(long)]
     accounts: bool,
-    /// Begin with an invented team: people, threads, a poll and an alert. Prints two links to sign in
+    /// Start with a sample team: people, threads, a poll and an alert. Prints two sign-in links
     #[arg(long)]
     sample: bool,
     #[command(flatten)]

@@ -18,7 +18,7 @@ Install all pages:
 #[derive(Debug, Args)]
 #[command(after_help = EXAMPLES)]
 pub struct Arguments {
-    /// The command whose page to print, such as `user add` [default: the page of the program]
+    /// The command whose page to print, such as `user add` [default: the main page]
     command: Vec<String>,
     /// Write the pages of all commands into this folder. Replaces the pages of an earlier release
     #[arg(long, value_parser = typed_path(), conflicts_with = "command")]

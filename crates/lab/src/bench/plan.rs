@@ -48,34 +48,35 @@ Messages go to new channels `bench-...`, and stay there.";
 #[derive(Debug, Args)]
 #[command(after_long_help = EXAMPLES)]
 pub struct Arguments {
-    /// Start a cluster with accounts, and let N people use it as the page does. It also takes --seconds, --rate and --dir
+    /// Start a cluster with accounts, and simulate N people who use the web app. Also accepts --seconds, --rate and
+    /// --dir
     #[arg(
         long, value_name = "N", value_parser = RangedU64ValueParser::<usize>::new().range(32..=200_000),
         conflicts_with_all = ["work", "mix", "clients", "warm_up", "size", "follow", "follow_elsewhere", "sockets", "channels", "preload", "gateway", "user", "pids"]
     )]
     company: Option<usize>,
-    /// The number of gateways of the company [default: 2]
+    /// The number of gateways in the simulated company's cluster [default: 2]
     #[arg(long, value_name = "N", requires = "company", value_parser = clap::value_parser!(u32).range(2..=16))]
     gateways: Option<u32>,
-    /// The number of conversations of each person of the company [default: 60]
+    /// The number of conversations per simulated person [default: 60]
     #[arg(long, value_name = "N", requires = "company", value_parser = RangedU64ValueParser::<usize>::new().range(60..=600))]
     conversations: Option<usize>,
     /// The parts of the company's day to measure [default: all]
     #[arg(long, value_name = "PART,...", requires = "company", value_enum, value_delimiter = ',')]
     parts: Vec<company::Part>,
-    /// The program of the company's servers: Lockstep 0.6.0 or later [default: this one]
+    /// The binary that the company's servers run: Lockstep 0.6.0 or later [default: this one]
     #[arg(long, value_name = "PATH", requires = "company", value_parser = typed_path())]
     program: Option<PathBuf>,
     /// The workload
     #[arg(long, value_enum, default_value_t = Work::Post)]
     work: Work,
-    /// The share of each kind of operation in a mixed workload
+    /// The proportion of each kind of operation in a mixed workload
     #[arg(long, value_name = "KIND=WEIGHT,...", value_parser = Mix::parse, default_value = "post=20,history=30,message=40,star=10")]
     mix: Mix,
-    /// How many clients, each with a connection
+    /// The number of clients, each with its own connection
     #[arg(long, default_value_t = 64, value_parser = RangedU64ValueParser::<usize>::new().range(1..=10_000))]
     clients: usize,
-    /// Send this many operations a second, even if answers are late (open loop)
+    /// Send this many operations per second, even if responses are late (open loop)
     #[arg(long, value_name = "N", value_parser = rate)]
     rate: Option<f64>,
     /// Seconds to measure
@@ -84,31 +85,33 @@ pub struct Arguments {
     /// Seconds of warm-up before the measurement
     #[arg(long, value_name = "SECONDS", default_value_t = 2, value_parser = clap::value_parser!(u64).range(0..=3_600))]
     warm_up: u64,
-    /// How long each text is, in bytes
+    /// The length of each message, in bytes
     #[arg(long, value_name = "BYTES", default_value_t = 256, value_parser = RangedU64ValueParser::<usize>::new().range(SIZE_MIN as u64..=40_000))]
     size: usize,
-    /// How many clients follow these channels; the report then tells when the last of them had each post
+    /// The number of clients that follow these channels. The report then shows when the last of them received each post
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = RangedU64ValueParser::<usize>::new().range(0..=10_000))]
     follow: usize,
-    /// How many clients follow another channel, in which nothing happens
+    /// The number of clients that follow another, idle channel
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = RangedU64ValueParser::<usize>::new().range(0..=10_000))]
     follow_elsewhere: usize,
-    /// The number of web sockets that the clients share [default: a connection for each client]
+    /// The number of WebSockets that the clients share [default: one connection per client]
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = RangedU64ValueParser::<usize>::new().range(0..=1_000))]
     sockets: usize,
     /// The number of channels that receive messages
     #[arg(long, default_value_t = 1, value_parser = RangedU64ValueParser::<usize>::new().range(1..=10_000))]
     channels: usize,
-    /// Messages that are posted before, for reads to find [default: 1000 unless only posts are measured]
+    /// The number of messages to post in advance, for reads to find [default: 1000 unless only posts are measured]
     #[arg(long, value_name = "MESSAGES", value_parser = clap::value_parser!(u64).range(0..=100_000_000))]
     preload: Option<u64>,
-    /// The gateways, with commas between them; clients take them in turn [default: LOCKSTEP_GATEWAY, else http://127.0.0.1:8080]
+    /// The gateways, separated by commas. Clients are spread across them [default: LOCKSTEP_GATEWAY, else
+    /// http://127.0.0.1:8080]
     #[arg(long, value_name = "URL,...")]
     gateway: Option<String>,
-    /// The beginning of the clients' user names. A token has a user of its own
+    /// The prefix of the clients' usernames. With a token, the token's user is used instead
     #[arg(long, value_name = "NAME", default_value = "bench", value_parser = user)]
     user: String,
-    /// A demo's directory: reports the resource use of its processes. With --company: the cluster's directory [default: lockstep-company]
+    /// Report the resource use of the demo in this directory. With --company: the cluster's directory
+    /// [default: lockstep-company]
     #[arg(long, value_name = "DIRECTORY", value_parser = typed_path(), conflicts_with = "pids")]
     dir: Option<PathBuf>,
     /// Report the resource use of these processes: ids or pid files, separated by commas

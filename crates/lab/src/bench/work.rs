@@ -8,13 +8,13 @@ use std::fmt;
 pub enum Work {
     /// Posts, each with an idempotency key
     Post,
-    /// Histories: the newest 100 messages of a channel
+    /// Read the newest 100 messages of a channel
     History,
-    /// One message by its id
+    /// Read one message by its id
     Message,
-    /// Stars given and taken back
+    /// Add and remove stars
     Star,
-    /// All of them, as often as --mix says
+    /// All of the above, in the proportions of --mix
     Mixed,
 }
 

@@ -50,11 +50,11 @@ const SAMPLE: usize = 900;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum Part {
-    /// The CPU time for an opened page, in a new and in a returning browser
+    /// The CPU time to load the web app, in a new and in a returning browser
     Pages,
     /// The CPU time for a reconnection
     Reconnections,
-    /// 167 people a second open the page
+    /// 167 people per second open the web app
     Arrival,
     /// The CPU time for a delivery, and for a read position
     Deliveries,

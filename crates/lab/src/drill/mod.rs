@@ -58,38 +58,42 @@ const EXIT_NOT_RUN: u8 = 2;
 /// The options of a drill.
 #[derive(Debug, Args)]
 pub struct Arguments {
-    /// How long faults go on; the last one, and the check, come on top
+    /// How long to inject faults. The last fault and the final check take extra time
     #[arg(long, default_value_t = 5.0)]
     minutes: f64,
-    /// Which faults, with commas between them [default: all but kill-primary, pause-primary and pause-gateway]
+    /// The faults to inject, separated by commas [default: all but kill-primary, pause-primary and pause-gateway]
+    ///
+    /// The faults are kill, kill-several, kill-all, pause, stutter, cut, cut-one-way, delay, loss, slow-disk,
+    /// failed-flush, full-disk, join, wipe, kill-gateway, rolling-restart, kill-primary, pause-primary and
+    /// pause-gateway. full-disk needs root, and is skipped otherwise.
     #[arg(long, value_name = "LIST", value_delimiter = ',', value_parser = Kind::parse)]
     faults: Vec<Kind>,
-    /// End after so many faults, even if there is time
+    /// Stop after this many faults, even if time remains
     #[arg(long)]
     rounds: Option<u32>,
-    /// Chooses the order of the faults [default: a random one, which the report names]
+    /// The seed for the order of the faults [default: a random one, shown in the report]
     #[arg(long)]
     seed: Option<u64>,
-    /// Where everything is kept: what an earlier drill kept there is deleted
+    /// The directory for the drill's files. The files of an earlier drill in it are deleted
     #[arg(long, default_value = DIR, value_parser = typed_path())]
     dir: PathBuf,
-    /// How many data nodes
+    /// The number of data nodes
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(2..i64::from(NODES_MAX)))]
     data_nodes: u32,
-    /// How many gateways
+    /// The number of gateways
     #[arg(long, default_value_t = 2, value_parser = clap::value_parser!(u32).range(1..=i64::from(GATEWAYS_MAX)))]
     gateways: u32,
-    /// How many clients
+    /// The number of clients
     #[arg(long, default_value_t = 8, value_parser = clap::value_parser!(u32).range(1..=200))]
     clients: u32,
-    /// How long after the end of a fault new writes must be answered through every gateway
+    /// How soon after the end of a fault new writes must succeed through every gateway
     #[arg(long, value_name = "SECONDS", default_value_t = 10.0)]
     limit: f64,
-    /// Close the cluster: all clients have tokens, and nothing of a private channel may reach its former members
+    /// Require sign-in: all clients use tokens, and the drill checks that former members cannot read a private channel
     #[arg(long)]
     accounts: bool,
     /// Also send this many alerts with three steps each, and acknowledge a third of them. A step may be late by --limit
-    /// plus 5 s. It implies --accounts
+    /// plus 5 s. Implies --accounts
     #[arg(long, value_name = "COUNT", value_parser = clap::value_parser!(u32).range(1..=OPEN_ALERTS_MAX as i64))]
     alerts: Option<u32>,
     /// Print the report as JSON

@@ -28,26 +28,26 @@ pub struct Arguments {
     address: Option<PathBuf>,
     #[command(flatten)]
     access: Access,
-    /// The hour of the day, in UTC [default: as before, at first 3]
+    /// The hour of the day, in UTC [default: unchanged, initially 3]
     #[arg(long, value_parser = clap::value_parser!(u8).range(0..24))]
     hour: Option<u8>,
-    /// Beside the last 7 days and 4 weeks, keep a backup of this many months. 0 keeps only the days [default: as before,
-    /// at first 6]
+    /// The number of monthly backups to keep, in addition to 7 daily and 4 weekly ones. 0 keeps only the daily ones
+    /// [default: unchanged, initially 6]
     #[arg(long, value_parser = clap::value_parser!(u16).range(0..=120))]
     months: Option<u16>,
-    /// Replace the recovery key. Earlier backups still need the earlier one
+    /// Replace the recovery key. Earlier backups still need the old key
     #[arg(long)]
     new_key: bool,
-    /// Make no recovery key, but encrypt for this public key of age-keygen
+    /// Encrypt to this public key from age-keygen, instead of creating a recovery key
     #[arg(long, value_name = "KEY", conflicts_with = "new_key", value_parser = |text: &str| PublicKey::try_from(text.to_owned()))]
     public_key: Option<PublicKey>,
-    /// Use the folder that is at this path now, although the backups go to another one there
+    /// Use the folder that is now at this path, even though earlier backups went to a different folder at the same path
     #[arg(long, conflicts_with = "off")]
     new_folder: bool,
-    /// Make no more backups. Those that exist stay
+    /// Turn backups off. Existing backups are kept
     #[arg(long, conflicts_with_all = ["address", "hour", "months", "new_key", "public_key"])]
     off: bool,
-    /// With --off: you have deleted the backups yourself, so `lockstep erase` need not name them any more
+    /// With --off: confirm that you have deleted the backups yourself, so that `lockstep erase` stops listing them
     #[arg(long, requires = "off", conflicts_with = "address")]
     forget: bool,
     #[command(flatten)]

@@ -31,13 +31,18 @@ pub struct Arguments {
     /// Move all files back to the machines, and delete them from the bucket
     #[arg(long, conflicts_with = "address")]
     off: bool,
-    /// Copy the files from the present bucket to this address, which then takes its place
+    /// Copy the files from the current bucket to this one, which then replaces it
+    ///
+    /// You can first copy the folder `files-…` to the new bucket with any tool. If that copy is complete, the current
+    /// bucket need not respond. If a file is in neither bucket, the command names it and keeps the current bucket. You
+    /// can repeat an interrupted command. A failed one leaves files in the new bucket.
     #[arg(long, conflicts_with_all = ["off", "forget"])]
     replace: bool,
-    /// With --replace: a file with the recovery key. The nightly backups then give the files that both buckets lack
+    /// With --replace: a file with the recovery key. Files that are in neither bucket are then taken from the nightly
+    /// backups
     #[arg(long, value_name = "FILE", requires = "replace", conflicts_with_all = ["off", "forget"], value_parser = typed_path())]
     key_file: Option<PathBuf>,
-    /// Let `lockstep erase` no longer name this former folder, after you have deleted it
+    /// Confirm that you have deleted this former folder, so that `lockstep erase` stops listing it
     #[arg(long, value_name = "FOLDER", conflicts_with_all = ["address", "off"])]
     forget: Option<String>,
 }

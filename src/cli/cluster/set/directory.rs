@@ -23,31 +23,31 @@ pub struct LdapArguments {
     /// ldaps://HOST, or ldap://HOST for StartTLS
     #[arg(required_unless_present_any = ["off", "sync"], requires_all = ["base", "bind_dn"])]
     url: Option<String>,
-    /// The entry below which the people are, such as dc=example,dc=com
+    /// The base DN under which to search for people, such as dc=example,dc=com
     #[arg(long, value_name = "DN")]
     base: Option<String>,
     /// The account that reads the directory
     #[arg(long, value_name = "DN")]
     bind_dn: Option<String>,
-    /// A file with that account's password. Without it, the command asks
+    /// A file with that account's password [default: prompt for it]
     #[arg(long, value_name = "FILE", value_parser = typed_path())]
     secret_file: Option<PathBuf>,
-    /// A file with the authority of the server's certificate, in PEM. It is read only now
+    /// A PEM file with the certificate authority of the server. It is read once, by this command
     #[arg(long, value_name = "FILE", value_parser = typed_path())]
     authority: Option<PathBuf>,
-    /// The people who belong to the team. The default is all people
+    /// An LDAP filter for the people who belong to the team [default: all people]
     #[arg(long)]
     filter: Option<String>,
-    /// The attribute with the name for the sign-in. The default is sAMAccountName, or else uid
+    /// The attribute with the name that people sign in with [default: sAMAccountName, else uid]
     #[arg(long, value_name = "NAME")]
     login_attribute: Option<String>,
-    /// Also take all groups
+    /// Also sync all groups
     #[arg(long)]
     groups: bool,
-    /// Take only these groups
+    /// Sync only the groups that match this filter
     #[arg(long, value_name = "FILTER")]
     groups_filter: Option<String>,
-    /// Take the groups below this entry, and not those below the base
+    /// Search for groups under this DN instead of the base DN
     #[arg(long, value_name = "DN")]
     groups_base: Option<String>,
     /// The time between two syncs
@@ -59,10 +59,10 @@ pub struct LdapArguments {
     /// Sync now, with the stored settings
     #[arg(long, conflicts_with = "url")]
     sync: bool,
-    /// Go on although the sync removes over a tenth of the team
+    /// Continue even if the sync removes more than a tenth of the team
     #[arg(long)]
     force: bool,
-    /// Use LDAP no more. The admins then manage its people and groups, and each person needs a link for a password
+    /// Turn LDAP off. Admins then manage its people and groups, and each person needs a link to choose a password
     #[arg(long, conflicts_with_all = ["url", "sync"])]
     off: bool,
 }

@@ -14,10 +14,10 @@ const UNITS: [(&str, i64); 4] = [("KiB", 1 << 10), ("MiB", 1 << 20), ("GiB", 1 <
 #[derive(Debug, Args)]
 #[group(skip)]
 pub struct Arguments {
-    /// The limit for one file, such as 256MiB. A proxy must allow bodies of this size
+    /// The maximum size of one file, such as 256MiB. A reverse proxy must allow request bodies of this size
     #[arg(long, value_name = "SIZE", value_parser = |typed: &str| size::<u32>("files.max_file_bytes", typed))]
     max_file_bytes: Option<u32>,
-    /// The limit for all files together, such as 50GiB. 0 allows no files
+    /// The quota for all files together, such as 50GiB. 0 disables uploads
     #[arg(long, value_name = "SIZE", value_parser = |typed: &str| size::<u64>("files.max_bytes", typed))]
     max_bytes: Option<u64>,
     /// Return to the defaults

@@ -20,20 +20,20 @@ pub struct Arguments {
     /// The sender, such as "Acme chat <chat@example.org>"
     #[arg(long, value_name = "SENDER", value_parser = sender)]
     from: Option<String>,
-    /// [default: 587 for starttls, 465 for tls, 25 for none]
+    /// The SMTP port [default: 587 for starttls, 465 for tls, 25 for none]
     #[arg(long)]
     port: Option<u16>,
-    /// One of starttls, tls and none. With none, the password and the mails travel in clear text [default: tls at port 465,
-    /// else starttls]
+    /// One of starttls, tls and none. With none, the password and the emails are sent unencrypted [default: tls at port
+    /// 465, else starttls]
     #[arg(long, value_parser = |name: &str| Security::named(name).ok_or("write starttls, tls or none"))]
     security: Option<Security>,
-    /// Sign in as this user
+    /// The SMTP username
     #[arg(long)]
     user: Option<String>,
-    /// A file with the user's password, or with the secret of --oauth-client [default: it is asked for]
+    /// A file with the user's password, or with the secret of --oauth-client [default: prompt for it]
     #[arg(long, value_name = "FILE", value_parser = typed_path(), requires = "user")]
     secret_file: Option<PathBuf>,
-    /// Sign in with OAuth, as Microsoft 365 demands: the id of the client
+    /// The client id with which to authenticate by OAuth, as Microsoft 365 requires
     #[arg(long, value_name = "ID", requires_all = ["user", "oauth_url"])]
     oauth_client: Option<String>,
     /// The provider's token endpoint
@@ -42,10 +42,10 @@ pub struct Arguments {
     /// The scope of the token
     #[arg(long, value_name = "SCOPE", default_value = "https://outlook.office365.com/.default")]
     oauth_scope: String,
-    /// Send the test mail to this address [default: that of an admin]
+    /// Send the test email to this address [default: that of an admin]
     #[arg(long, value_name = "ADDRESS")]
     test: Option<String>,
-    /// Send no more mail
+    /// Turn email off
     #[arg(long, conflicts_with_all = ["host", "from", "user", "test"])]
     off: bool,
 }

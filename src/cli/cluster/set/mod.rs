@@ -43,39 +43,44 @@ pub struct Arguments {
 
 #[derive(Debug, Subcommand)]
 enum SetCommand {
-    /// Send mail through this server
+    /// Send email through this SMTP server
     Mail(Box<mail::Arguments>),
     /// Send an encrypted backup to a bucket or a folder each night
+    ///
+    /// An old backup is deleted only after a new one is complete. If the machine that is making a backup fails, another
+    /// one continues it. `lockstep set` lists the backups since the last restore or change of location. Backups from
+    /// before that never expire.
     Backups(Box<backups::Arguments>),
-    /// Keep the files in a bucket, and not on the machines
+    /// Store uploaded files in a bucket instead of on the machines
     Bucket(Box<bucket::Arguments>),
     /// Limit the size of one file, and of all files together
     Files(files::Arguments),
-    /// Take people, groups and passwords from this LDAP server
+    /// Sync people and groups from this LDAP server, and check passwords against it
     Ldap(Box<directory::LdapArguments>),
-    /// Print a new token with which the company's directory manages people and groups. It replaces an earlier one
+    /// Print a new SCIM token, with which the company's directory manages people and groups. It replaces any earlier
+    /// token
     Scim {
-        /// End the token. The admins then manage these people and groups
+        /// Revoke the token. Admins then manage these people and groups
         #[arg(long)]
         off: bool,
         #[command(flatten)]
         confirmation: Confirmation,
     },
-    /// Call this address each minute, so that an outside service notices when all machines are down
+    /// Request this URL every minute, so that an external monitor notices when all machines are down
     Ping {
-        /// The address that the service has given you
+        /// The URL that the monitoring service gave you
         #[arg(required_unless_present = "off")]
         url: Option<String>,
-        /// Send no more pings
+        /// Turn pings off
         #[arg(long, conflicts_with = "url")]
         off: bool,
     },
-    /// Let pushes, apps and link previews reach these hosts, although they are private or have no TLS
+    /// Let push notifications, apps and link previews reach these hosts, even if they are private or have no TLS
     AllowedHosts {
-        /// The whole list. Any user can then make the server post to them
+        /// The complete list of hosts. Any user can then make the server send requests to them
         #[arg(value_name = "HOST:PORT", required_unless_present = "off", value_delimiter = ',', value_parser = host)]
         hosts: Vec<String>,
-        /// Allow none
+        /// Clear the list
         #[arg(long, conflicts_with = "hosts")]
         off: bool,
         #[command(flatten)]

@@ -15,22 +15,24 @@ pub struct Common {
     pub archive: PathBuf,
     #[command(flatten)]
     pub config: SettingsFile,
-    /// Show a preview, and write nothing. It compares the archive with the cluster, or with an empty one if it finds no settings
+    /// Show a preview, and write nothing. The archive is compared with the cluster, or with an empty one if no settings
+    /// are found
     #[arg(long)]
     pub dry_run: bool,
-    /// Give a person, named by the handle or id in the archive, this new or existing account. May be repeated
+    /// Map a person, named by their username or id in the archive, to this new or existing account. May be repeated
     #[arg(long, value_name = "THEIRS=HANDLE", value_parser = pair)]
     pub user: Vec<(String, String)>,
-    /// Confirm that the accounts here belong to the people with the same addresses or handles there. Admins need --user
+    /// Confirm that existing accounts belong to the people with the same email addresses or usernames in the archive.
+    /// Admins must be mapped with --user
     #[arg(long)]
     pub match_handles: bool,
     /// Import a public channel into this new or existing public channel. May be repeated
     #[arg(long, value_name = "THEIRS=CHANNEL", value_parser = pair)]
     pub channel: Vec<(String, String)>,
-    /// Follow the members and the privacy in this archive, even if an earlier one has later messages
+    /// Apply the memberships and privacy settings of this archive, even if an earlier import has later messages
     #[arg(long)]
     pub newest: bool,
-    /// Print the report as JSON
+    /// Print the report as JSON, with up to 1,000 examples for each kind of loss
     #[arg(long)]
     pub json: bool,
     #[command(flatten)]
@@ -41,13 +43,16 @@ pub struct Common {
 pub struct Slack {
     #[command(flatten)]
     pub common: Common,
-    /// Download the files from Slack, with the export's own tokens. They need room beside the archive
+    /// Download the files from Slack, with the tokens in the export. They need disk space beside the archive
+    ///
+    /// The command contacts only `https://files.slack.com`, and follows no redirects. With --dry-run, it prints the
+    /// number and size of the files.
     #[arg(long)]
     pub fetch_files: bool,
     /// For tests: the server that stands in for Slack's file host
     #[arg(long, hide = true, default_value = FILE_HOST)]
     pub file_host: String,
-    /// The user who made the export, and gets its stars
+    /// The user who made the export, and who gets its stars
     #[arg(long, value_name = "HANDLE")]
     pub stars_of: Option<String>,
 }

@@ -24,7 +24,7 @@ use std::ops::Range;
 pub struct List {
     #[command(flatten)]
     config: SettingsFile,
-    /// Print the answer as JSON
+    /// Print the result as JSON
     #[arg(long)]
     json: bool,
 }

@@ -37,22 +37,22 @@ const TIMEOUT: Duration = Duration::from_secs(20);
 pub struct Arguments {
     #[command(flatten)]
     pub flags: flags::Serve,
-    /// Make no first admin, so that no link gets into the log
+    /// Do not create the first admin, so that no invitation link appears in the log
     #[arg(long, conflicts_with = "admin")]
     no_link: bool,
-    /// Fail if the folder has no server, instead of making a new one
+    /// Fail if the folder contains no server, instead of creating one
     #[arg(long)]
     existing: bool,
 }
 
 #[derive(Debug, Args)]
 pub struct JoinCode {
-    /// Make no code, but end all codes that are not used yet
+    /// Revoke all unused codes instead of creating one
     #[arg(long)]
     end: bool,
     #[command(flatten)]
     config: SettingsFile,
-    /// Print the answer as JSON
+    /// Print the result as JSON
     #[arg(long)]
     json: bool,
 }

@@ -43,7 +43,7 @@ pub struct Arguments {
     /// The server's folder [default: as for `serve`]
     #[arg(long, value_parser = typed_path())]
     dir: Option<PathBuf>,
-    /// How long to wait for this machine's turn, and then for its return
+    /// How long to wait until this machine may restart, and then until it is back
     #[arg(long = "patience", value_name = "SECONDS", default_value_t = 600)]
     timeout: u64,
     /// The command that restarts the server

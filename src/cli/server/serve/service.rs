@@ -34,13 +34,17 @@ pub struct Arguments {
 
 #[derive(Debug, Subcommand)]
 enum ServiceCommand {
-    /// Like `serve`, as a service. Run it again to change a flag, and to restart the server
-    Install(Box<Install>),
-    /// Like `join`, as a service
-    Join(Box<flags::Join>),
-    /// Restart the server when the other machines can do without it
+    /// Like `serve`, but as a service. Run it again to change a flag and restart the server
     ///
-    /// Machines that ask at the same time take turns. The command ends when this one serves again
+    /// A machine can have one such service. It can write only to its own directory, the directory of --backups, and the
+    /// usual directories for network shares. Other commands find a directory given with --dir automatically.
+    Install(Box<Install>),
+    /// Like `join`, but as a service
+    Join(Box<flags::Join>),
+    /// Restart the server as soon as the other machines can serve without it
+    ///
+    /// If several machines ask at the same time, they restart one after another. The command exits when this one serves
+    /// again.
     Restart(super::restart::Arguments),
 }
 
@@ -48,10 +52,15 @@ enum ServiceCommand {
 struct Install {
     #[command(flatten)]
     server: flags::Serve,
-    /// Instead of a server, run these folders of `lockstep init`, such as /var/lib/lockstep/node-1
+    /// Instead of a server, run these folders from `lockstep init`, such as /var/lib/lockstep/node-1
+    ///
+    /// The command creates the user `lockstep`, makes it the folder's owner, and installs and starts
+    /// `lockstep-NAME.service`. The service can write only in its folder, and can bind a port below 1024 only if its
+    /// settings name one. After you change such a port, or to get the unit of a new release, repeat the command and
+    /// restart the service.
     #[arg(long = "folder", value_name = "FOLDER", num_args = 1.., value_parser = typed_path(), conflicts_with_all = server_flags())]
     folders: Vec<PathBuf>,
-    /// Start a gateway of --folder although the cluster is open: every client can use any name
+    /// Start a gateway of --folder even if sign-in is not required, so that any client can use any name
     #[arg(long, requires = "folders", conflicts_with_all = server_flags())]
     open: bool,
 }
