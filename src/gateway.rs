@@ -328,8 +328,8 @@ async fn check_accounts(service: ClientService, exposure: Exposure, is_exposed: 
     service.learn_access().await;
     if is_exposed && !service.has_accounts() {
         log::warn!(
-            "the cluster is open: everybody whom this gateway serves can read, and post under any name. \
-             Add an admin with `lockstep user add`, and close the cluster with `lockstep auth on`"
+            "sign-in is not required: every client of this gateway can read, and post under any name. Add an admin \
+             with `lockstep user add`, and require sign-in with `lockstep auth on`"
         );
     }
 }

@@ -42,7 +42,7 @@ pub const GROUPS: &[Group] = &[
 /// The commands that `-h` lists.
 const EVERYDAY: &[Group] = &[
     Group { title: "Try it, or run a server", names: &["demo", "serve", "service", "join-code", "set"] },
-    Group { title: "Look after it", names: &["status", "user", "backup", "restore", "import"] },
+    Group { title: "Maintain it", names: &["status", "user", "backup", "restore", "import"] },
     Group { title: "Chat in the terminal", names: &["post", "tail"] },
 ];
 

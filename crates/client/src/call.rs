@@ -240,7 +240,8 @@ pub fn deleted_channels() -> Call<Value> {
     Call::new("GET", "/v1/deleted-channels".to_owned())
 }
 
-/// Changes the title or the topic of a channel, archives it, or brings it back. In a closed cluster, only admins may do this.
+/// Changes the title or the topic of a channel, archives it, or brings it back. In a cluster with accounts, only admins
+/// may do this.
 pub fn change_channel(name: &str, change: &ChannelChange) -> Call<Value> {
     Call::new("PATCH", format!("/v1/channels/{}", escaped(name))).with_body(change)
 }
@@ -290,12 +291,12 @@ pub fn begin_conversation(title: Option<&str>, members: &[&str]) -> Call<OneChan
     Call::new("POST", "/v1/conversations".to_owned()).with_body(&json!({ "title": title, "members": members }))
 }
 
-/// Sets the name that people see instead of the caller's handle. `None` removes it.
+/// Sets the name that people see instead of the caller's username. `None` removes it.
 pub fn set_display_name(name: Option<&str>) -> Call<Value> {
     Call::new("PATCH", "/v1/me".to_owned()).with_body(&json!({ "display_name": name }))
 }
 
-/// Up to 1,000 accounts by handle, from a cursor on.
+/// Up to 1,000 accounts by username, from a cursor on.
 pub fn users(cursor: Option<&str>) -> Call<Value> {
     Call::new("GET", "/v1/users".to_owned()).with("limit", Some(1_000)).with("cursor", cursor)
 }

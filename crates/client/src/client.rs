@@ -161,7 +161,7 @@ impl Client {
 
     async fn once<T: DeserializeOwned>(&self, gateway: &Gateway, request: Request<Full<Bytes>>) -> Result<T, Try<T>> {
         let body = self.transport.open(gateway, request).await?;
-        let unreadable = |error| Try::Unusable(format!("{gateway} answered as no Lockstep gateway does: {error}"));
+        let unreadable = |error| Try::Unusable(format!("{gateway} did not respond like a Lockstep gateway: {error}"));
         serde_json::from_slice(&read_to_end(gateway, body).await?).map_err(unreadable)
     }
 }
@@ -223,7 +223,7 @@ mod tests {
             let (url, _) = scripted(vec![(status, body)]).await;
             let error = Client::new(&url).expect("an address").cluster().await.expect_err("it is none");
             assert!(
-                error.to_string().starts_with(&url) && error.to_string().contains("no Lockstep gateway"),
+                error.to_string().starts_with(&url) && error.to_string().contains("like a Lockstep gateway"),
                 "{error}"
             );
         }

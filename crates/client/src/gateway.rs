@@ -28,7 +28,7 @@ impl Gateway {
     pub fn parse(text: &str) -> Result<Self, Error> {
         let wrong = |why: String| Error::Invalid(format!("{text}: {why}"));
         if let Some(scheme) = broken_scheme(text.trim()) {
-            return Err(wrong(format!("{scheme} is no scheme; an address begins with http:// or https://")));
+            return Err(wrong(format!("{scheme} is not a URL scheme; a URL begins with http:// or https://")));
         }
         let url = Url::parse(&whole(text)).map_err(|error| wrong(explain(text, error)))?;
         let is_tls = match url.scheme() {
@@ -38,10 +38,10 @@ impl Gateway {
         };
         // The URL parser would silently use the scheme's default port.
         if authority(text).ends_with(':') {
-            return Err(wrong("no port follows the colon; an address looks like http://127.0.0.1:8080".to_owned()));
+            return Err(wrong("no port follows the colon; a URL looks like http://127.0.0.1:8080".to_owned()));
         }
         let (Some(host), Some(port @ 1..)) = (url.host(), url.port_or_known_default()) else {
-            return Err(wrong("0 is no port; a port is a number from 1 to 65535".to_owned()));
+            return Err(wrong("0 is not a valid port; a port is a number from 1 to 65535".to_owned()));
         };
         let name = url.port().map_or_else(|| host.to_string(), |port| format!("{host}:{port}"));
         let host = match host {
@@ -130,12 +130,12 @@ fn authority(text: &str) -> &str {
 
 fn explain(text: &str, error: ParseError) -> String {
     if error != ParseError::InvalidPort {
-        return format!("{error}; an address looks like http://127.0.0.1:8080");
+        return format!("{error}; a URL looks like http://127.0.0.1:8080");
     }
     let authority = authority(text);
     let after_host = authority.rsplit(']').next().unwrap_or(authority);
     let port = after_host.split_once(':').map_or(after_host, |(_, port)| port).trim();
-    format!("{port} is no port; a port is a number from 1 to 65535")
+    format!("{port} is not a valid port; a port is a number from 1 to 65535")
 }
 
 #[cfg(test)]
@@ -169,17 +169,17 @@ mod tests {
             ("a:1;b:2", "1;b:2"),
             ("[::1]:x", "x"),
         ] {
-            let why = format!("{typed}: {port} is no port; a port is a number from 1 to 65535");
+            let why = format!("{typed}: {port} is not a valid port; a port is a number from 1 to 65535");
             assert_eq!(read(typed), Err(why));
         }
         for typed in ["127.0.0.1:", "http://127.0.0.1:", "https://h:/team", "[::1]:", ":", "http://http://h:1"] {
-            let why = format!("{typed}: no port follows the colon; an address looks like http://127.0.0.1:8080");
+            let why = format!("{typed}: no port follows the colon; a URL looks like http://127.0.0.1:8080");
             assert_eq!(read(typed), Err(why));
         }
         for (typed, scheme) in
             [("http//127.0.0.1:28080", "http//"), ("HTTPS/h", "HTTPS/"), ("http:/h:1", "http:/"), ("htp//h:1", "htp//")]
         {
-            let why = format!("{typed}: {scheme} is no scheme; an address begins with http:// or https://");
+            let why = format!("{typed}: {scheme} is not a URL scheme; a URL begins with http:// or https://");
             assert_eq!(read(typed), Err(why));
         }
         for typed in ["h:0", "ftp://h", "http://", "http://a b"] {

@@ -30,13 +30,14 @@ pub(crate) fn explain(error: &rustls::Error) -> String {
     use CertificateError::{BadSignature, UnknownIssuer};
     match error {
         rustls::Error::InvalidCertificate(UnknownIssuer | BadSignature) => {
-            format!("{error}. Set SSL_CERT_FILE to the certificate of the authority that signed it")
+            format!("{error}. Set SSL_CERT_FILE to the certificate of the certificate authority that signed it")
         }
         // rustls has no variant for this error of webpki.
         rustls::Error::InvalidCertificate(CertificateError::Other(other))
             if format!("{other:?}").contains("CaUsedAsEndEntity") =>
         {
-            "the server's certificate is that of an authority. The server needs one with basicConstraints=CA:FALSE"
+            "the server's certificate is that of a certificate authority. The server needs one with \
+             basicConstraints=CA:FALSE"
                 .to_owned()
         }
         _ => error.to_string(),

@@ -109,8 +109,8 @@ fn failed<T>(gateway: &Gateway, error: &legacy::Error) -> Try<T> {
     let cause = root_cause(error);
     if error.is_connect() {
         return match cause.downcast_ref() {
-            Some(tls_error) => Try::Unusable(format!("{gateway} cannot be asked: {}", tls::explain(tls_error))),
-            None => Try::Unreachable(format!("{gateway} cannot be asked: {cause}")),
+            Some(tls_error) => Try::Unusable(format!("{gateway} cannot be reached: {}", tls::explain(tls_error))),
+            None => Try::Unreachable(format!("{gateway} cannot be reached: {cause}")),
         };
     }
 

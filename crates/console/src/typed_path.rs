@@ -27,7 +27,7 @@ fn expand(path: PathBuf, variable: impl Fn(&str) -> Option<OsString>) -> Result<
         && !holds_something(&path)
     {
         let part = Path::new(&part).display();
-        return Err(format!("only a leading ~ or variable is expanded, and not {part}; write the whole path"));
+        return Err(format!("only a leading ~ or variable is expanded, and not {part}; write the full path"));
     }
     let Some(first) = first else { return Ok(path) };
     let name = match text_of(&first) {

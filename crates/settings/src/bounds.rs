@@ -172,7 +172,7 @@ fn check_mail(layers: &Layers) -> Result<(), SettingsError> {
         "mail.host",
         "a host such as \"smtp.example.org\"; its port belongs in `mail.port`",
     )?;
-    let sender = "the sender of the mails, such as \"Acme chat <chat@example.org>\"";
+    let sender = "the sender of the emails, such as \"Acme chat <chat@example.org>\"";
     refuse_unless(is_sender(layers.text("mail.from")), layers, "mail.from", sender)?;
     match (layers.is_empty("mail.user"), layers.is_empty("mail.password_file")) {
         (false, true) => must_be_set(layers, "mail.password_file", "a file with the password of `mail.user`"),

@@ -182,7 +182,7 @@ pub struct SearchSettings {
 pub struct ChannelSettings {
     /// Whether a post or upload at this gateway creates an unknown public channel, in a cluster without accounts.
     pub create_on_post: bool,
-    /// Whether this gateway allows edits and deletions by callers without a token, in an open cluster.
+    /// Whether this gateway allows edits and deletions by callers without a token, in a cluster without accounts.
     pub edit: bool,
 }
 
@@ -226,7 +226,8 @@ pub struct GatewaySettings {
     pub connections_max: usize,
     /// 0 means no limit.
     pub connections_per_address_max: usize,
-    /// The limit for one token, one address, or one user of a sign-in proxy. 0 means 1,000 in a closed cluster, and no
+    /// The limit for one token, one address, or one user of a sign-in proxy. 0 means 1,000 in a cluster with accounts,
+    /// and no
     /// limit in an open one.
     pub requests_per_second_max: u32,
     /// How long the gateway keeps serving after it is told to stop, while `/readyz` says 503.
@@ -236,7 +237,7 @@ pub struct GatewaySettings {
     pub tls_key: PathBuf,
     /// The origins whose pages may call the API from a browser, in addition to `url`.
     pub allowed_origins: Vec<String>,
-    /// The addresses of proxies that sign users in. In a closed cluster, the gateway believes their user names.
+    /// The addresses of proxies that sign users in. In a cluster with accounts, the gateway trusts their usernames.
     pub sign_in_proxies: Vec<String>,
     /// The addresses of proxies whose `X-Forwarded-For` is believed.
     pub forwarding_proxies: Vec<String>,

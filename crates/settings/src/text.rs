@@ -15,7 +15,7 @@ pub(super) struct Text {
 pub(super) fn read(path: &Path, purpose: &str) -> Result<Text, SettingsError> {
     let failed = |reason: String| SettingsError::File { path: path.display().to_string(), reason };
     let bytes = std::fs::read(path)
-        .map_err(|error| failed(format!("cannot be read: {error}. Check the path and the rights of {purpose}")))?;
+        .map_err(|error| failed(format!("cannot be read: {error}. Check the path and the permissions of {purpose}")))?;
 
     let decoded = decode(&bytes, UTF_8);
     let broken = decoded.error().map(|error| failed(format!("the file {error}. Save it as UTF-8")));

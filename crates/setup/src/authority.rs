@@ -95,7 +95,7 @@ impl Signer {
 }
 
 fn damaged(cause: impl Display) -> SetupError {
-    SetupError(format!("the authority's files are damaged: {cause}. Copy them from another machine"))
+    SetupError(format!("the certificate authority's files are damaged: {cause}. Copy them from another machine"))
 }
 
 fn generate_key() -> Result<KeyPair, SetupError> {

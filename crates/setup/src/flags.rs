@@ -175,7 +175,7 @@ fn subdomain(typed: &str) -> Result<String, String> {
 }
 
 fn directory(typed: &str) -> Result<String, &'static str> {
-    is_acme_directory(typed).then(|| typed.to_owned()).ok_or("write the address of an ACME directory, with https://")
+    is_acme_directory(typed).then(|| typed.to_owned()).ok_or("write the URL of an ACME directory, with https://")
 }
 
 fn own_host(typed: &str) -> Result<String, &'static str> {

@@ -36,7 +36,7 @@ fn lost_way(flags: &Serve, old: &Settings) -> Option<String> {
     if let Some(own) = old.gateway_tls() {
         let file = own.certificate.display();
         return Some(format!(
-            "the server stops showing {file}, and orders a certificate. To keep yours, leave the host out"
+            "the server stops using {file}, and orders a certificate. To keep yours, leave the host out"
         ));
     }
 
@@ -155,7 +155,8 @@ impl Plan {
         let orders = has_tls && flags.certificate.is_none();
         if orders && certifiable_host(url).is_none() {
             return Err(SetupError(format!(
-                "no authority issues a certificate for {url}. Use a name in the DNS, add --certificate or --proxy, or leave the host out"
+                "no certificate authority issues a certificate for {url}. Use a name in the DNS, add --certificate \
+                 or --proxy, or leave the host out"
             )));
         }
         self.losses.extend(lost_way(flags, old));

@@ -174,7 +174,7 @@ pub fn run(App { what, confirmation, target }: &App) -> Result<ExitCode, Command
                 let rights = flags.rights().for_change(&draft)?;
                 let settings = draft.settings;
                 let output =
-                    change(operator, &name, AppChange::Set(settings.clone().stored(&name)?), "is changed").await?;
+                    change(operator, &name, AppChange::Set(settings.clone().stored(&name)?), "was updated").await?;
                 rights.store(&operator.service(), &name).await?;
                 flags.allow_own_urls(operator, &name, &settings).await;
                 if let Some(reach) = flags.reach() {
@@ -215,7 +215,7 @@ async fn change(operator: &Operator, name: &UserName, change: AppChange, result:
 async fn allow(operator: &Operator, name: &UserName, settings: &Settings) -> Result<Output, CommandError> {
     let urls = Vec::from_iter(settings.urls().cloned());
     if urls.is_empty() {
-        return Err(CommandError::new(format!("{name} uses Socket Mode, so it has no address to allow")));
+        return Err(CommandError::new(format!("{name} uses Socket Mode, so it has no URL to allow")));
     }
     let result = format!("gets requests at {urls:?}");
     change(operator, name, AppChange::Allow(urls), &result).await

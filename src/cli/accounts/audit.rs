@@ -54,7 +54,8 @@ pub fn audit(arguments: &Audit) -> Result<ExitCode, CommandError> {
     })?;
     if found.entries.is_empty() {
         complain(
-            "lockstep: no entry fits. `lockstep user list` shows the handles, and `lockstep audit --json` the types",
+            "lockstep: no entry matches. `lockstep user list` shows the usernames, and `lockstep audit --json` the \
+             types",
         );
     }
     let list = AuditList::from(&found);

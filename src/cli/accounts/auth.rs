@@ -37,7 +37,7 @@ pub fn auth(arguments: &Auth) -> Result<ExitCode, CommandError> {
         return Ok(ExitCode::SUCCESS);
     }
     target.write(CloseCluster {})?;
-    let said = "the cluster is closed: callers must prove who they are. Add users with `lockstep user add`";
+    let said = "sign-in is now required. Add users with `lockstep user add`";
     print(target.json, &json!({ "cluster": "closed" }), [said.to_owned()]);
     Ok(ExitCode::SUCCESS)
 }

@@ -94,7 +94,7 @@ pub async fn make_guest(operator: &Operator, user: UserName, flags: &GuestFlags)
             effects.push(format!("{user} loses the admin's role"));
         }
         if leaving.ends_join_link {
-            effects.push("this ends the team's join link".to_owned());
+            effects.push("this revokes the team's join link".to_owned());
         }
         announce(&effects);
     }

@@ -47,8 +47,8 @@ impl Link {
             let mailed = self.mail(operator).await;
             answer["mailed"] = json!(mailed.is_ok());
             match mailed {
-                Ok(()) => complain(format_args!("lockstep: a mail with the link is on its way to {user}")),
-                Err(failure) => complain(format_args!("lockstep: the link is not mailed: {failure}")),
+                Ok(()) => complain(format_args!("lockstep: an email with the link is on its way to {user}")),
+                Err(failure) => complain(format_args!("lockstep: the link was not sent by email: {failure}")),
             }
         }
         (answer, vec![format!("{user} sets a password here, within a week:\n{address}")])

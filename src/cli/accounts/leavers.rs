@@ -14,7 +14,7 @@ use serde_json::json;
 fn secret_line(user: &UserName, secret: &SecretJson<'_>, names: &ChannelNames) -> String {
     let SecretJson { user: owner, id, .. } = secret;
     let knows = if secret.certain { "knows" } else { "may know" };
-    let revoke = format!("end it: lockstep token revoke {owner} {id}");
+    let revoke = format!("revoke it: lockstep token revoke {owner} {id}");
     match secret.kind {
         SecretKind::App => {
             format!("{user} {knows} the secrets of the app {owner}; replace them: lockstep app renew {owner}")
@@ -59,9 +59,9 @@ pub async fn disable_user(operator: &Operator, user: UserName) -> Result<Output,
     operator.write(DisableUser { user: user.clone() }).await?;
     let left = private_channels::left_behind(&channels, &user);
     let listed = Vec::from_iter(left.iter().map(|(listed, _)| listed.channel.name.as_str()));
-    let mut lines = vec![format!("{user} is signed out everywhere; `bring-back` opens the account again")];
-    lines.extend(ended.admin.then(|| format!("{user} is no admin any more, also after `bring-back`")));
-    lines.extend(ended.join_link.then(|| "The team's join link has ended".to_owned()));
+    let mut lines = vec![format!("{user} is signed out everywhere; `bring-back` reactivates the account")];
+    lines.extend(ended.admin.then(|| format!("{user} is no longer an admin, even after `bring-back`")));
+    lines.extend(ended.join_link.then(|| "The team's join link was revoked".to_owned()));
     if leaving.scheduled > 0 {
         lines.push(format!("Scheduled messages and reminders that are deleted: {}", leaving.scheduled));
     }

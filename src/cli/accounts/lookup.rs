@@ -14,7 +14,7 @@ pub async fn account(operator: &Operator, handle: &str) -> Result<Account, Comma
     // The store has no index that ignores case.
     let mut all = all_profiles(operator).await?.into_iter().map(|profile| profile.account);
     all.find(|one| one.user.as_str().eq_ignore_ascii_case(typed.as_str()))
-        .ok_or_else(|| CommandError::new(format!("there is no user {typed}; `lockstep user list` shows the handles")))
+        .ok_or_else(|| CommandError::new(format!("there is no user {typed}; `lockstep user list` shows the usernames")))
 }
 
 pub async fn active(operator: &Operator, handle: &str) -> Result<UserName, CommandError> {

@@ -1,4 +1,7 @@
 //! The private channels, as operators see them: titles and members, never messages.
+//!
+//! If a name matches both a public channel and an older private one, a command refuses and offers both exact names. A
+//! younger private channel causes only a warning, because any member can choose a title.
 
 use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
@@ -101,8 +104,8 @@ pub fn refuse_ambiguous<'a>(
 
     let name = safe(typed.trim());
     Err(CommandError::new(format!(
-        "{name} fits a public and a private channel. Write '#{name}' with the quotes for the public one, or give the \
-         generated name of the private one:\n{}",
+        "{name} matches both a public and a private channel. Write '#{name}' with the quotes for the public one, or \
+         give the generated name of the private one:\n{}",
         lines.join("\n")
     )))
 }

@@ -27,8 +27,8 @@ pub async fn reset(operator: &Operator, handle: &str, is_mailed: bool) -> Result
     let lasting = tokens.iter().filter(|token| token.kind.is_lasting()).count();
     if account.has_password || lasting > 0 {
         complain(format_args!(
-            "lockstep: the password, passkeys and sessions of {user} work until the link is used. \
-             Tokens that work afterwards, too: {lasting}. --stolen ends all of them at once"
+            "lockstep: the password, passkeys and sessions of {user} work until the link is used. Tokens that keep \
+             working afterwards: {lasting}. --stolen revokes all of them immediately"
         ));
     }
     Ok(link.finish(operator, is_mailed).await)
@@ -70,16 +70,20 @@ pub async fn reset_stolen(
     let (mut answer, mut link_lines) = Link::create(operator, user, reset).await?.finish(operator, false).await;
     if account.is_disabled {
         answer["link"] = Value::Null;
-        link_lines = vec![format!("The account stays closed until `lockstep user bring-back {user}`")];
+        link_lines = vec![format!("The account stays disabled until you run `lockstep user bring-back {user}`")];
     }
 
     let mut lines = vec![
-        format!("{user} has no password, second factor, passkey, session, token, device or e-mail address now"),
         format!(
-            "The roles and other powers that {user} has granted are taken back. Review the other changes: lockstep audit --user {user}"
+            "{user} now has no password, two-factor authentication, passkey, session, token, device or email \
+             address"
+        ),
+        format!(
+            "Any roles and other permissions that {user} granted have been revoked. Review the other changes: \
+             lockstep audit --user {user}"
         ),
     ];
-    lines.extend(leaving.ends_join_link.then(|| "The team's join link has ended".to_owned()));
+    lines.extend(leaving.ends_join_link.then(|| "The team's join link was revoked".to_owned()));
 
     let mut secrets = Removal::from(&*leaving).secrets;
     answer["secrets"] = json!(secrets);

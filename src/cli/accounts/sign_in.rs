@@ -1,4 +1,5 @@
-//! The commands of `lockstep auth` for single sign-on and the second factor. They need no gateway and no provider.
+//! The commands of `lockstep auth` for single sign-on and two-factor authentication. They need no gateway and no
+//! provider.
 
 mod effects;
 mod public_issuers;
@@ -143,7 +144,7 @@ async fn provider(sso: &Sso, target: &Target) -> Result<Provider, CommandError> 
         trusts_addresses: sso.trust_addresses,
     };
     if !sso.unchecked {
-        let next = "Nothing is changed. Correct the issuer, or add --unchecked if only the gateways can reach it";
+        let next = "Nothing was changed. Correct the issuer, or add --unchecked if only the gateways can reach it";
         let found = discover(&target.settings()?.outgoing()?.policy, &provider).await;
         found.map_err(|fault| CommandError::new(format!("{fault}. {next}")))?;
     }
@@ -166,9 +167,9 @@ fn shown(rules: &SignInRules, sso_passkeys: bool, redirect: &str) -> Output {
         sso.push(format!("their passkeys:   {}", if sso_passkeys { "on, while the provider is down" } else { "off" }));
     }
     let rest = [
-        format!("redirect address: {redirect}"),
+        format!("redirect URL:     {redirect}"),
         format!("passwords:        {}", rules.passwords.name()),
-        format!("second factor:    {}", if rules.requires_factor { "required" } else { "optional" }),
+        format!("two-factor:       {}", if rules.requires_factor { "required" } else { "optional" }),
     ];
     (answer, sso.iter().chain(&rest).map(|line| safe(line)).collect())
 }
@@ -206,7 +207,7 @@ async fn set_options(operator: &Operator, options: SignOnOptions) -> Result<(), 
 pub async fn run(command: &Command, target: &Target) -> Result<Output, CommandError> {
     let operator = &target.operator()?;
     if !operator.has_accounts().await? {
-        return Err(CommandError::new("the cluster is open, so nobody must sign in; close it with `lockstep auth on`"));
+        return Err(CommandError::new("sign-in is not required in this cluster; require it with `lockstep auth on`"));
     }
 
     let before = operator.read(ReadSignIn::Rules).await?.rules;

@@ -50,7 +50,7 @@ fn token_line((SuspendedToken { token, cause }, is_of_app): &(SuspendedToken, bo
         TokenCause::Maker(maker) => format!("{maker} knows its secret"),
         TokenCause::Theft(stolen) => format!("the thief of {stolen} may know its secret"),
     };
-    let end = format!("create another one, and end this one: lockstep token revoke {owner} {id}");
+    let end = format!("create another one, and revoke this one: lockstep token revoke {owner} {id}");
     match &token.kind {
         TokenKind::Webhook { channel } => format!("a webhook of {channel}  {cause}; {end}"),
         _ if *is_of_app => format!("the app {owner}  {cause}; replace it: lockstep app renew {owner}"),
@@ -65,7 +65,7 @@ pub fn lines(all: &Suspensions) -> Vec<String> {
 async fn list(operator: &Operator) -> Result<Output, CommandError> {
     let all = operator.service().suspensions().await?;
     let mut lines = lines(&all);
-    lines.extend(lines.is_empty().then(|| "Nothing is suspended, and nobody waits".to_owned()));
+    lines.extend(lines.is_empty().then(|| "Nothing is suspended, and nobody is waiting".to_owned()));
     if !all.unconfirmed.is_empty() {
         let accounts = counted(all.unconfirmed.len(), "unused account");
         lines.push(format!("`lockstep user confirm --unused` confirms the email addresses of {accounts} in advance"));

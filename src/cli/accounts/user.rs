@@ -221,7 +221,7 @@ async fn erase_user(target: &Target, handle: &str, confirmation: &Confirmation) 
     let user = &account.user;
     if *user == UserName::own_bot() {
         return Err(CommandError::new(format!(
-            "{user} is no person. Its messages are the admins' record of problems and changes"
+            "{user} is not a person. Its messages are the admins' record of problems and changes"
         )));
     }
 
@@ -248,7 +248,8 @@ async fn erase_user(target: &Target, handle: &str, confirmation: &Confirmation) 
 
     let lines = vec![
         format!(
-            "{user} is erased from {messages} messages. The handle stays with the disabled account, and in the audit log."
+            "{user} is erased from {messages} messages. The username remains on the disabled account, and in the \
+             audit log."
         ),
         "The data leave the disks within a day, or at once with `lockstep erase`. Backups keep them until they expire."
             .into(),
@@ -297,11 +298,11 @@ fn manage(what: &Manage, target: &Target) -> Result<Output, CommandError> {
                     Some(_) => operator.write(set_email(&user, address)).await.map(drop)?,
                     None => operator.write(ChangeUser { user: user.clone(), change }).await.map(drop)?,
                 }
-                let links = email.as_ref().map_or(
-                    "",
-                    |_| ". Links sent to an earlier address have ended; `lockstep user reset` makes a new one",
-                );
-                Ok((json!({ "handle": user.as_str() }), vec![format!("{user} is changed{links}")]))
+                let links = email.as_ref().map_or("", |_| {
+                    ". Links sent to an earlier email address no longer work; `lockstep user reset` makes a new \
+                         one"
+                });
+                Ok((json!({ "handle": user.as_str() }), vec![format!("{user} was updated{links}")]))
             }
             Manage::Admit { handle, channel } => {
                 let member = active(operator, handle).await?;
@@ -331,7 +332,7 @@ fn label(name: Option<&str>) -> Result<Option<Label>, CommandError> {
 
 async fn reset_factor(operator: &Operator, user: UserName) -> Result<Output, CommandError> {
     operator.write(ChangeFactor { user: user.clone(), change: FactorChange::Reset.into() }).await?;
-    report_reset(operator, &user, "second factor").await
+    report_reset(operator, &user, "two-factor authentication").await
 }
 
 async fn reset_passkeys(operator: &Operator, user: UserName) -> Result<Output, CommandError> {
@@ -343,7 +344,7 @@ async fn report_reset(operator: &Operator, user: &UserName, removed: &str) -> Re
     let mut lines = vec![format!("{user} has no {removed} now, and is signed out")];
 
     if operator.read(ReadHasOnCall).await? {
-        lines.push(format!("Alerts ring no device of {user} until they add one again"));
+        lines.push(format!("{user} cannot be paged until they add a device again"));
     }
 
     Ok((json!({ "handle": user.as_str() }), lines))

@@ -1,6 +1,6 @@
 //! `lockstep alert`: lists, opens and answers alerts, and shows who is on call.
 //!
-//! Not here: teams, schedules and sources. The page and the API manage them.
+//! Not here: teams, schedules and sources. The web app and the API manage them.
 
 mod lines;
 
@@ -32,8 +32,8 @@ enum AlertCommand {
     Page(New),
     /// Acknowledge an alert, which stops its escalation and paging
     ///
-    /// The command also succeeds if somebody else acknowledged it first. The output names that person, and what the
-    /// acknowledgement covers.
+    /// The command also succeeds if somebody else acknowledged it first. The output names that person, and the
+    /// members of the alert that the acknowledgement covers.
     Ack(Answer),
     /// Acknowledge an alert for a limited time, after which it pages again
     Snooze(Snooze),
@@ -192,7 +192,7 @@ impl Answer {
 async fn escalate(Act { id, writer }: Act) -> Result<(), CommandError> {
     if writer.send(call::escalate_alert(&id)).await? == AlertStateJson::Resolved {
         return Err(CommandError::new(
-            "the alert is resolved, so it rings nobody. `lockstep alert page` opens a new one",
+            "the alert is resolved, so it pages nobody. `lockstep alert page` opens a new one",
         ));
     }
     Ok(())

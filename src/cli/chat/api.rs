@@ -18,8 +18,8 @@ const TIMEOUT_S: u64 = 30;
 const UNREACHABLE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The end of the help of each command that takes a [`Target`].
-const VARIABLES: &str = "A gateway of a closed cluster needs a token in LOCKSTEP_TOKEN. `lockstep token create` makes \
-                         one. For a certificate of a private authority, name the authority's file in SSL_CERT_FILE.";
+const VARIABLES: &str = "If the cluster requires sign-in, put a token from `lockstep token create` in \
+     LOCKSTEP_TOKEN. If the gateway uses a private certificate authority, set SSL_CERT_FILE to its certificate.";
 
 #[derive(Clone, Debug, Args)]
 #[command(after_help = VARIABLES)]

@@ -43,7 +43,7 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let names = ChannelNames::of(&client, found.iter().map(|message| message.channel.0)).await;
     let note = match found.last() {
         Some(last) => has_more.then(|| format!("(earlier ones: --before {})", last.id)),
-        None => Some("No message has all of this.".to_owned()),
+        None => Some("No message matches this search.".to_owned()),
     };
     let lines = found.iter().rev().map(|message| message_lines::with_channel(message, &names));
     terminal::print(target.json, &response, note.into_iter().chain(lines));

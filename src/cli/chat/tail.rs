@@ -97,7 +97,7 @@ fn change(event: &EventJson<'_>, text: &str) -> String {
     let reaction = terminal::safe_or_empty(event.reaction);
     match event.r#type {
         "message_starred" => format!("starred: {text}"),
-        "message_unstarred" => format!("took the star back: {text}"),
+        "message_unstarred" => format!("removed the star: {text}"),
         "message_edited" => format!("changed the text: {text}"),
         "reaction_added" => format!(":{reaction}: to: {text}"),
         "reaction_removed" => format!("took :{reaction}: back: {text}"),

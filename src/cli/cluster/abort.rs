@@ -1,6 +1,11 @@
 //! `lockstep abort-write`: the last resort if the apply of one operation halts every replica.
 //!
 //! The operator carries the statements between the stopped nodes. `crates/protocol/src/storage/abort.rs` has the rules.
+//!
+//! The refusal of a repeated write does not compare secrets. After an aborted sign-in or password change, every further
+//! one of that user is therefore refused until another release runs. The same write can halt the nodes again if the new
+//! release has the bug too, or if a node that joined later becomes the primary. The next backup with `--since` is a
+//! full one.
 
 use super::recover::{become_owner, open_engine};
 use crate::cli::common::confirmation::Confirmation;

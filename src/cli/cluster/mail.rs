@@ -51,12 +51,12 @@ pub async fn run(
     let url = settings.gateway_url();
     mail::test(&mailer, Some(address.as_str()), &url).await?;
     output::write(format!(
-        "{} has taken the mail for {address}. If it does not arrive, look at the spam folder\n",
+        "{} accepted the email for {address}. If it does not arrive, check the spam folder\n",
         mailer.host()
     ));
     if settings.gateway.url.is_empty() {
         complain(format_args!(
-            "lockstep: warning: links in mails begin with {url}. Set `gateway.url` to the address that people use"
+            "lockstep: warning: links in emails begin with {url}. Set `gateway.url` to the URL that people use"
         ));
     }
     Ok(ExitCode::SUCCESS)

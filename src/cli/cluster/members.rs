@@ -316,7 +316,7 @@ impl Operator {
         if let Some(old) = report.primary().filter(|primary| primary.speaks < NEWEST) {
             let voter = &old.me.voter;
             return Err(CommandError::new(format!(
-                "{voter} still runs an older program, and is the primary. Restart it with the new one"
+                "{voter} still runs an older release, and is the primary. Restart it with the new one"
             )));
         }
         if let Some(primary) = report.primary().filter(|primary| primary.cluster_version < NEWEST) {
@@ -329,7 +329,7 @@ impl Operator {
         require_success(self.call(ClientRequest::Operator(OperatorRequest::Upgrade)).await?)?;
         super::compat::lock_out_removed_machines(self, &report, config).await?;
         Ok(format!(
-            "the cluster has version {NEWEST}: the upgrade is finished, and older programs are refused from now on"
+            "the cluster has version {NEWEST}: the upgrade is finished, and older releases are refused from now on"
         ))
     }
 
@@ -341,7 +341,7 @@ impl Operator {
             return Ok(format!("{voter} joins again; `lockstep status` says when it is in the view"));
         }
         let view = self
-            .wait_until_out_of_view(&voter, "it leaves as soon as the view can spare it; `--end` takes that back")
+            .wait_until_out_of_view(&voter, "it leaves as soon as the view can spare it; `--end` cancels the drain")
             .await?;
         let back = "It comes back when it is restarted, or with --end.";
         Ok(format!("{voter} is out of view {}: {}; stop it when you like. {back}", view.number, copies(&view)))

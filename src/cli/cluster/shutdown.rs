@@ -39,8 +39,8 @@ async fn prepare(operator: &Operator) -> Result<String, CommandError> {
         return Err(CommandError::new(format!("{failure}. Nothing is prepared; repeat the command")));
     }
     Ok(format!(
-        "Stop the machines within {} minutes, in any order. The chat stops with the first one. {}.\n\
-         To take this back, run `lockstep prepare-stop --end`.",
+        "Stop the machines within {} minutes, in any order. The chat stops with the first one. {}.\nTo cancel, run \
+         `lockstep prepare-stop --end`.",
         SHUTDOWN_MS / 60_000,
         needed_for_start(&report, &view)
     ))
@@ -57,15 +57,15 @@ async fn keep(operator: &Operator, view: &View) -> Result<(), CommandError> {
 
 async fn end(operator: &Operator) -> Result<String, CommandError> {
     let report = operator.gateway.cluster().await;
-    let mut told = Vec::new();
+    let mut notified = Vec::new();
     for node in report.reports().filter(|node| node.me.voter.node().is_some()) {
         operator.notify_node(&node.me.voter, &node.me.address, OperatorRequest::PrepareShutdown { on: false }).await?;
-        told.push(node.me.voter.to_string());
+        notified.push(node.me.voter.to_string());
     }
-    if told.is_empty() {
+    if notified.is_empty() {
         return Err(CommandError::unavailable(&report));
     }
-    Ok(format!("The preparation has ended at {}. The cluster goes on without stopped machines.", told.join(", ")))
+    Ok(format!("The preparation has ended at {}. The cluster goes on without stopped machines.", notified.join(", ")))
 }
 
 /// Runs the stop of a server. Warns if the other machines have stopped before it, without a preparation.
@@ -89,8 +89,8 @@ fn needed_for_start(report: &ClusterReport, view: &View) -> String {
             format!("Afterwards, any {} of the {count} machines can start the chat", count - at_once)
         }
         Some(MachineTolerance { needed, .. }) => format!(
-            "WARNING: afterwards, the chat needs {}. If a machine is missing or set aside now, take this back, and \
-             repeat it when `lockstep status` says `healthy`",
+            "WARNING: afterwards, the chat needs {}. If a machine is missing or set aside now, cancel the \
+             preparation, and repeat it when `lockstep status` says `healthy`",
             needed.join(" and ")
         ),
         None => "Afterwards, start all of them".to_owned(),

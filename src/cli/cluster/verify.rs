@@ -231,9 +231,9 @@ impl Report {
         let view = self.view.number;
         let head = match (self.verdict.is_good(), self.verdict.reference) {
             (true, _) if !self.is_good() => {
-                format!("The stores are equal at entry {index}, view {view}, but NOT ALL FILES ARE WHOLE.")
+                format!("The stores are equal at entry {index}, view {view}, but NOT ALL FILES ARE INTACT.")
             }
-            (true, _) if count == 1 => format!("One replica, whole and readable at entry {index}, view {view}."),
+            (true, _) if count == 1 => format!("One replica, intact and readable at entry {index}, view {view}."),
             (true, _) => format!("All {count} replicas hold the same at entry {index}, view {view}."),
             (false, Some(reference)) => {
                 format!("NOT ALL EQUAL at entry {index}, view {view}; the reference is node {reference}.")

@@ -33,8 +33,8 @@ impl Confirmation {
 
         if !stdin().is_terminal() || !stderr().is_terminal() {
             return Err(CommandError::usage(
-                "this command needs a confirmation, but it has no terminal to ask on. Nothing was changed. \
-                 Add --yes to go on",
+                "this command needs a confirmation, but it has no terminal to ask on. Nothing was changed. Add \
+                 --yes to continue",
             ));
         }
         if ask().await { Ok(()) } else { Err(CommandError::new("the answer was not yes. Nothing was changed")) }

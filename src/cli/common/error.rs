@@ -66,7 +66,7 @@ impl CommandError {
     }
 
     pub fn unexpected_answer() -> Self {
-        Self::new("the data node sent an unexpected answer; check the versions with `lockstep status`")
+        Self::new("the data node sent an unexpected response; check the versions with `lockstep status`")
     }
 }
 

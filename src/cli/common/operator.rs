@@ -165,7 +165,8 @@ impl Operator {
         }
     }
 
-    /// Tells all data nodes that answer. Failures are ignored, because only `lockstep status` and the metrics are affected.
+    /// Notifies all data nodes that respond. Failures are ignored, because only `lockstep status` and the metrics are
+    /// affected.
     pub async fn notify(&self, report: &ClusterReport, notice: &Notice) {
         let nodes = report.nodes.iter().filter(|node| node.voter.as_ref().is_none_or(|voter| voter.node().is_some()));
         join_all(nodes.map(|node| self.port.notify(&node.address, notice))).await;
@@ -200,8 +201,8 @@ impl CommandError {
                 )
             }
             None => format!("the cluster has not started yet ({states})"),
-            Some(outlook) if !outlook.can_serve => format!("no data node leads; {} ({states})", outlook.text()),
-            Some(_) => "no data node leads at the moment; it is safe to run the command again".to_owned(),
+            Some(outlook) if !outlook.can_serve => format!("there is no primary; {} ({states})", outlook.text()),
+            Some(_) => "there is no primary at the moment; it is safe to run the command again".to_owned(),
         }))
     }
 }

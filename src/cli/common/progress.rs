@@ -1,5 +1,5 @@
-//! Tells on standard error how far a long command is: at the start of each phase, and then every few seconds.
-//! Also tells how far an interrupted command came.
+//! Reports on standard error how far a long command is: at the start of each phase, and then every few seconds.
+//! Also reports how far an interrupted command came.
 
 use crate::cli::common::CommandError;
 use crate::cli::common::interruption::{INTERRUPTED, on_interruption};

@@ -56,7 +56,7 @@ impl Operator {
     /// The URL of a gateway that runs, or else a placeholder.
     pub async fn url_for_links(&self) -> String {
         self.gateway_url().await.unwrap_or_else(|| {
-            complain("lockstep: no gateway runs; start one, and put its address in the place of http://GATEWAY");
+            complain("lockstep: no gateway runs; start one, and replace http://GATEWAY with its URL");
             "http://GATEWAY".to_owned()
         })
     }

@@ -11,7 +11,7 @@ pub fn decode<'a, T: Deserialize<'a>>(response: &'a Value) -> Result<T, CommandE
     T::deserialize(response).map_err(|error| {
         let cause = safe(&error.to_string());
         CommandError::new(format!(
-            "the gateway's response has an unknown form ({cause}). Use the program of its release"
+            "the gateway's response has an unknown form ({cause}). Use the `lockstep` binary of the gateway's release"
         ))
     })
 }

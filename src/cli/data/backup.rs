@@ -1,6 +1,10 @@
 //! `lockstep backup`: copies a running cluster into one file, as it is after one log entry.
 //!
-//! Reading order: `source` and `files` (the copy), this file (the command), and `job` (the nightly backups to a repository).
+//! Until the first write after a restore, `lockstep verify` shows the same `content` digest that this command printed
+//! for the full backup.
+//!
+//! Reading order: `source` and `files` (the copy), this file (the command), and `nightly` (the nightly backups to a
+//! repository).
 //!
 //! Not here: the file format (`crate::backup`) and the restore (`restore.rs`).
 
@@ -36,8 +40,8 @@ use tokio_util::sync::CancellationToken;
 /// How long a backup or an export waits by default for a data node that is starting.
 const TIMEOUT_S: u64 = 30;
 /// The help of `--last-resort`.
-pub const LAST_RESORT: &str =
-    "If the cluster has no primary, copy the data node that has most entries. Confirmed writes may be missing";
+pub const LAST_RESORT: &str = "If the cluster has no primary, copy the data node that has most entries. Confirmed writes may be missing. \
+     `lockstep status` does not count such a file as the last backup";
 /// How many parts may wait for the disk.
 const PARTS_MAX: usize = 2;
 
@@ -107,11 +111,11 @@ pub fn run(arguments: &Backup) -> Result<ExitCode, CommandError> {
     if let Some(BackupCommand::Check { files, opening, outgoing }) = what {
         let (summary, subject) = match &files[..] {
             [address] if repository::is_address(address) => match repository::check(address, opening, outgoing)? {
-                (summary, 0) => (summary, "the backup is whole".to_owned()),
+                (summary, 0) => (summary, "the backup is intact".to_owned()),
                 (summary, lost) => (summary, format!("the backup has all messages, but lacks {lost} of its files")),
             },
-            [file] => (check_file(file)?, format!("{} is whole", file.display())),
-            _ => (check_chain(files)?, format!("the {} backups are whole, and follow each other", files.len())),
+            [file] => (check_file(file)?, format!("{} is intact", file.display())),
+            _ => (check_chain(files)?, format!("the {} backups are intact, and follow each other", files.len())),
         };
         print(*json, &summary_json(&summary), [format!("{subject}: {}", describe(&summary))]);
         return Ok(ExitCode::SUCCESS);
@@ -162,7 +166,7 @@ impl<'a> FileBackup<'a> {
         Self { file, level: None, since: None, timeout, is_last_resort: false, keeps_reserve: false, stop }
     }
 
-    /// Writes the file, and tells the cluster. Also returns its size.
+    /// Writes the file, and reports it to the cluster. Also returns its size.
     pub fn make(&self, config: &Path) -> Result<(Summary, u64), CommandError> {
         block_on(async {
             let source = Source::freeze_within(config, self.timeout, Act::Backup, self.is_last_resort);
@@ -235,7 +239,7 @@ pub fn check_chain(files: &[PathBuf]) -> Result<Summary, CommandError> {
             let shown = file.display();
             return Err(CommandError::new(match (next.head.since, before) {
                 (Some((index, _)), None) => {
-                    format!("{shown} has only the changes after entry {index}: name the whole backup before it first")
+                    format!("{shown} has only the changes after entry {index}: name the full backup before it first")
                 }
                 (Some((index, _)), Some((end, _))) if index == end => {
                     format!("{shown} continues another history than the backup before it: name backups of one cluster")
@@ -246,7 +250,7 @@ pub fn check_chain(files: &[PathBuf]) -> Result<Summary, CommandError> {
                          backup once, the oldest first, and leave none out"
                     )
                 }
-                (None, _) => format!("{shown} is a whole backup, and needs none before it"),
+                (None, _) => format!("{shown} is a full backup, and needs none before it"),
             }));
         }
         last = Some(next);
@@ -262,7 +266,7 @@ pub fn describe(Summary { head, end }: &Summary) -> String {
         None => "everything".to_owned(),
     };
     let content = end.content.map_or_else(String::new, |content| format!("; content {content}"));
-    format!("{what} up to entry {}, as of {}{content}", end.index, moment(&instant(head.made_at)))
+    format!("{what} up to entry {}, as of {} UTC{content}", end.index, moment(&instant(head.made_at)))
 }
 
 fn summary_json(Summary { head, end }: &Summary) -> Value {

@@ -1,8 +1,14 @@
 //! `lockstep export`: the messages of a cluster in a file that other programs can read.
 //!
-//! The export reads a temporary copy of the cluster. So it shows one moment, and takes no lock.
+//! The export reads a temporary copy of the cluster, so it shows one moment and takes no lock. It needs a primary. The
+//! copy is in a directory `lockstep-export-…` beside the file, which only its owner can open. Ctrl-C removes it, and
+//! after a crash the next export or backup into the same directory does. The file gets its name only when it is
+//! complete.
 //!
-//! Not here: the form of the files (`lockstep_slack::archive::writer`).
+//! The zip has bookmarks and poll totals under the key `lockstep`. It leaves out deleted messages without replies, and
+//! accounts that no message or conversation names. An imported bot appears as a disabled account.
+//!
+//! Not here: the format of the files (`lockstep_slack::archive::writer`).
 
 use super::backup::{LAST_RESORT, Put, Source, StoreCopied};
 use super::restore::Installer;
@@ -194,7 +200,7 @@ pub(super) async fn copy_to(
             needed.extend(place.is_ok_and(|place| is_needed(&place)).then_some(manifest));
         }
 
-        let phase = Phase::of("copying the pieces of files", needed.iter().map(|file| file.hashes.len()).sum());
+        let phase = Phase::of("copying the chunks of files", needed.iter().map(|file| file.hashes.len()).sum());
         source.files(&needed, async |record| installer.put(record).inspect(|()| phase.advance(1))).await
     };
     source.during(copy).await?;

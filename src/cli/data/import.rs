@@ -85,7 +85,10 @@ pub fn run(Import { command }: &Import) -> Result<ExitCode, CommandError> {
 fn show(arguments: &Common, report: &Report, mode: Mode) -> ExitCode {
     print(arguments.json, &serde_json::to_value(report).unwrap_or_default(), report.lines(mode));
     if report.needs_confirmation() {
-        complain("lockstep: some handles have accounts here. Confirm or change them with --user or --match-handles");
+        complain(
+            "lockstep: some usernames already have accounts here. Confirm or change them with --user or \
+             --match-handles",
+        );
         return ExitCode::from(STOPPED);
     }
     if report.is_complete() { ExitCode::SUCCESS } else { ExitCode::FAILURE }

@@ -65,9 +65,9 @@ pub async fn run(Arguments { address, key_file, access, config }: &Arguments) ->
     say(format_args!("Repaired files: {}.", found - gaps.len()));
     if !gaps.is_empty() {
         let next = "Try another key or address, or delete their messages";
-        return Err(CommandError::new(format!("no backup gives these files: {}. {next}", names(&gaps))));
+        return Err(CommandError::new(format!("no backup has these files: {}. {next}", names(&gaps))));
     }
-    say("All files in the bucket are whole.");
+    say("All files in the bucket are intact.");
     Ok(ExitCode::SUCCESS)
 }
 

@@ -184,7 +184,7 @@ impl Opening {
 pub fn recovery_key(file: Option<&Path>) -> Result<RecoveryKey, CommandError> {
     let text = secret::read(file, "the recovery key", "--key-file")?;
     RecoveryKey::find_in(&text.0).ok_or_else(|| {
-        CommandError::usage("that is no recovery key. It begins with AGE-SECRET-KEY-1; look for a typing error")
+        CommandError::usage("that is not a recovery key. A key begins with AGE-SECRET-KEY-1; check for typing errors")
     })
 }
 
@@ -208,8 +208,8 @@ async fn key_hint(
 
 fn with_damage_hint(error: Error) -> CommandError {
     let next = if error.is_damage() {
-        ". Try --skip-damaged-files, or an earlier backup with --at TIME. If the cluster still runs, \
-         `lockstep backup --now --check-all` makes a whole one"
+        ". Try --skip-damaged-files, or an earlier backup with --at TIME. If the cluster still runs, `lockstep \
+         backup --now --check-all` makes an intact one"
     } else {
         ""
     };
@@ -272,8 +272,9 @@ impl Opened {
 
     /// Decrypts the store into a file without a name, on the disk of `folder`.
     pub async fn fetch_store(&self, folder: &Path) -> Result<File, CommandError> {
-        let failed =
-            |error| CommandError::new(format!("{}: {error}. The backup's store needs room there", folder.display()));
+        let failed = |error| {
+            CommandError::new(format!("{}: {error}. The backup's database needs disk space there", folder.display()))
+        };
         let mut file = tempfile::tempfile_in(folder).map_err(failed)?;
         let mut number = 0;
         while let Some(part) = self.reader.store_part(number).await.map_err(with_damage_hint)? {

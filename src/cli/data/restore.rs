@@ -1,7 +1,12 @@
 //! `lockstep restore`: fills the first data node of a new cluster from a backup. The other nodes copy from it.
 //!
-//! The data is written to a folder inside the data directory, which may be a mount point, and moved when it is whole.
-//! With `--replace`, that folder lies beside the server's data, which stay as they are until then.
+//! The data is written to a folder inside the data directory, which may be a mount point, and moved when it is
+//! complete. With `--replace`, that folder is beside the server's data, which stays unchanged until then. A server that
+//! has had data refuses to start without it unless it can copy it from another machine, so an interrupted `--replace`
+//! never leads to an empty team. Under `sudo`, the restored files belong to the owner of the settings file.
+//!
+//! A restore leaves the backups and the bucket folder of the former cluster alone, because that cluster may still be
+//! running. The restored files move to a new folder of the bucket, which `lockstep set` shows.
 
 mod access;
 mod erasures;
@@ -56,7 +61,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 const REAL_SERVER: &str =
-    "this makes a real server, which sends mail, rings people and writes backups. For a trial, add --rehearsal";
+    "this makes a real server, which sends email, pages people and writes backups. For a trial, add --rehearsal";
 const OTHER_TEAM: &str =
     "the data of this server have nothing in common with this backup. It may be the backup of another team";
 const OTHER_NODES: &str = "Then start the other data nodes, each with an empty data directory.";
@@ -271,7 +276,7 @@ impl Restore {
         let server = Folder::of(config);
         let mut lines = vec![format!("{} has {}.", settings.node.data_dir.display(), describe(last))];
         lines.extend(access.report());
-        lines.extend(self.sign_out.then(|| "All browser sessions and password links are ended.".to_owned()));
+        lines.extend(self.sign_out.then(|| "All browser sessions and password links are revoked.".to_owned()));
         if held_messages > 0 {
             lines.push(format!("Scheduled messages that return to their authors as drafts: {held_messages}."));
         }
@@ -284,8 +289,8 @@ impl Restore {
                 settings.gateway_url()
             ),
             Some(Folder(dir)) => format!(
-                "Start the server with `sudo lockstep service install --dir {dir:?}`, or with `lockstep serve`. The other \
-                 machines are forgotten: they can join again with empty folders."
+                "Start the server with `sudo lockstep service install --dir {dir:?}`, or with `lockstep serve --dir \
+                 {dir:?}`. The other machines are forgotten: they can join again with empty folders."
             ),
             None => format!(
                 "Start the data node (`lockstep node --config {}`), then the gateways.\n{OTHER_NODES}",

@@ -38,7 +38,7 @@ const START: Duration = Duration::from_secs(60);
 const JOIN: Duration = Duration::from_secs(30);
 /// How long a gateway may take to answer.
 const ANSWER: Duration = Duration::from_secs(3);
-/// The handle of the first admin.
+/// The username of the first admin.
 const ADMIN: &str = "admin";
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
@@ -135,7 +135,7 @@ async fn supervise(layout: &Layout, arguments: &Arguments) -> Result<ExitCode, C
         () = stops.next() => Ok(()),
         () = until_gone() => Ok(()),
     };
-    say("\nStopping. Ctrl-C again ends it at once.");
+    say("\nStopping. Press Ctrl-C again to stop immediately.");
     tokio::select! {
         () = children.stop(layout) => say(format_args!("All stopped. What was posted is kept in {}.", layout.dir.display())),
         () = stops.next() => {
@@ -173,7 +173,7 @@ async fn serve(layout: &Layout, children: &mut Children, arguments: &Arguments) 
     }
 }
 
-/// Returns the handles of the new accounts, with their links.
+/// Returns the usernames of the new accounts, with their links.
 async fn add_accounts(
     layout: &Layout,
     operator: &Operator,
@@ -240,7 +240,7 @@ async fn wait_until_joined(layout: &Layout, operator: &Operator) -> usize {
 
 fn welcome(layout: &Layout, joined: usize, has_accounts: bool, links: &[(&str, String)]) {
     say(format_args!("\nLockstep serves, with {joined} of {} data nodes in its view.", layout.node_count()));
-    say("Open its web page, at any gateway:\n");
+    say("Open the web app at any gateway:\n");
     for gateway in layout.gateways() {
         say(format_args!("    {}    {}", gateway.url(), gateway.name));
     }
@@ -269,7 +269,7 @@ fn welcome(layout: &Layout, joined: usize, has_accounts: bool, links: &[(&str, S
     ));
 }
 
-/// Prints how to sign in to a closed cluster.
+/// Prints how to sign in to a cluster with accounts.
 fn invite(layout: &Layout, links: &[(&str, String)]) {
     for (handle, link) in links {
         let link = at_own_gateway(layout, link).unwrap_or_else(|| link.clone());
@@ -280,7 +280,7 @@ fn invite(layout: &Layout, links: &[(&str, String)]) {
         let config = layout.members[0].config.display();
         let admin = if sample::is_in(layout) { sample::ADMIN } else { ADMIN };
         say(format_args!(
-            "\nThe cluster is closed. If the password is lost:  lockstep user reset {admin} --config {config}"
+            "\nSign-in is required. If you lose the password:  lockstep user reset {admin} --config {config}"
         ));
     }
 }

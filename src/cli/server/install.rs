@@ -1,7 +1,7 @@
 //! `lockstep service install --folder`: runs folders that `lockstep init` wrote as services of this machine.
 //!
 //! The command creates the user, gives it the folders, writes the units, and starts them. It is safe to repeat. It
-//! refuses a gateway of an open cluster, so that an installation is never open by accident.
+//! refuses a gateway of a cluster without accounts, so that an installation is never open by accident.
 //!
 //! The unit is made from the settings. The copy in the folder is not used, because the service can change that file.
 
@@ -75,8 +75,8 @@ fn check(folder: &Path, may_be_open: bool) -> Result<Service, CommandError> {
     let needs_accounts = role == Role::Gateway && !may_be_open && !settings.gateway.require_accounts;
     if needs_accounts && !block_on(async { Operator::new(&config, TIMEOUT)?.has_accounts().await })? {
         return Err(CommandError::new(format!(
-            "the cluster is open, so every client of {name} could use any name. First run `lockstep auth on --config \
-             {}`, or add --open",
+            "sign-in is not required, so every client of {name} could use any name. First run `lockstep auth on \
+             --config {}`, or add --open",
             config.display()
         )));
     }

@@ -1,4 +1,4 @@
-//! The calls for alerts. They need release 0.5.0. A team is named by the handle of its group.
+//! The calls for alerts. They need release 0.5.0. A team is named after its group.
 
 use super::{Call, escaped};
 use serde_json::{Value, json};

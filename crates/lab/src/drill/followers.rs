@@ -1,7 +1,8 @@
 //! Clients that follow all events of a drill, through every gateway (S6).
 //!
 //! If its gateway dies, a follower continues at the next one. Each follower must receive every change once, in log
-//! order. All followers are the same user, so they must also receive the same event ids.
+//! order. All followers are the same user, so between its first and last event, a follower must also receive every
+//! event id that another follower received. The report counts missing ids as `gaps`.
 
 use super::accounts::{Tokens, WATCHER};
 use super::history::{Answer, ClientRequest, End, Id, Operation};

@@ -1,9 +1,13 @@
-//! A private channel whose guests come and go: none of its messages may reach a guest after the removal. Each guest also has a direct
-//! conversation with the host, which no other guest may see.
+//! A private channel whose guests come and go: none of its messages may reach a guest after the removal. Each guest
+//! also has a direct conversation with the host, which no other guest may see.
 //!
-//! Each guest has a task of its own, which alone adds and removes this guest. So the task always knows whether the guest is a member. Every text
-//! of the channel contains one word, and so does its title. While a guest is outside, no answer may contain this word. An event may contain it
-//! only if it happened before the removal.
+//! Each guest has its own task, which alone adds and removes this guest, so the task always knows whether the guest is
+//! a member. Every text of the channel contains one word, and so does its title. After each removal, the former member
+//! requests the channel in eight ways through every gateway, including an old request with its idempotency key. No
+//! response may contain the word, and an event may contain it only if it happened before the removal.
+//!
+//! The drill also fails if a member does not see the newest message, if an archived channel accepts a post, or if a new
+//! display name does not show immediately.
 
 use super::accounts::{HOST, Tokens};
 use super::client::Shared;

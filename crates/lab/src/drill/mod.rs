@@ -6,6 +6,9 @@
 //! events. After each fault, every gateway must answer new writes within a time limit. At the end, the drill compares
 //! the data of all gateways, and checks that the record is linearizable.
 //!
+//! Probations last at most 3 s, so that the next fault can follow soon. The nodes keep no disk reserve, so that a full
+//! disk makes their writes fail.
+//!
 //! Reading order: `fault` and `nemesis` (faults), `cluster`, `links`, `disk` and `watch` (the cluster), `history`,
 //! `answer` and `client` (the load and its record), `followers` (events), `accounts` and `guests` (a cluster with accounts),
 //! `wire`, `scribe` (deletions, threads, extras and mentions), `alerts` (S9), `checker`, `stage` (the steps of a drill),

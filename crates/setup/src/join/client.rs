@@ -60,7 +60,8 @@ async fn connect(Code { address, authority, .. }: &Code) -> Result<(ClientStream
     });
     connected.await.unwrap_or_else(|_| Err(ErrorKind::TimedOut.into())).map_err(|error: std::io::Error| {
         SetupError(if pinned::is_other_authority(&error) {
-            format!("the code is of another cluster than the server at {address}, or from before the removal of a machine. Run `lockstep join-code` in the cluster that you mean")
+            format!("the code belongs to another cluster than the server at {address}, or was created before a \
+                 machine was removed. Run `lockstep join-code` in the cluster that you mean")
         } else {
             format!("cannot reach the server at {address}: {error}. Check that it runs, and that the firewalls allow this port and the two before it")
         })
@@ -75,8 +76,9 @@ async fn ask(stream: ClientStream, address: &str, request: &Request) -> Result<G
     });
     let client = awc::Client::builder().connector(awc::Connector::new().connector(only_connection));
     let client = client.disable_redirects().timeout(ANSWER_TIMEOUT).finish();
-    let broken =
-        |error: &dyn Display| SetupError(format!("the server at {address} gave no usable answer: {error}. Try again"));
+    let broken = |error: &dyn Display| {
+        SetupError(format!("the server at {address} sent an invalid response: {error}. Try again"))
+    };
     let response = client.post(format!("http://{address}{PATH}")).send_json(request).await;
     let mut response = response.map_err(|error| broken(&error))?.timeout(ANSWER_TIMEOUT);
     let body = response.body().limit(GRANT_BYTES_MAX).await.map_err(|error| broken(&error))?;

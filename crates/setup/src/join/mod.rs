@@ -1,7 +1,12 @@
-//! Adds a machine: it trades a code for the cluster's secret, authority and settings, at the join port of a server.
+//! Adds a machine: at the join port of a server, it trades a code for the cluster's secret, certificate authority and
+//! settings.
 //!
-//! The code pins the certificate authority, so the new machine sends the code only to a server of the cluster. The
-//! replication protocol then copies the data, as for any new node.
+//! The code contains the fingerprint of the certificate authority, so the new machine sends it only to a server of the
+//! cluster. `join` writes only into an empty folder. The replication protocol then copies the data, as for any new
+//! node.
+//!
+//! Each machine receives the key of the certificate authority, so that any of them can add the next one. The audit log
+//! records who created and used each code.
 
 mod client;
 mod code;
@@ -58,11 +63,10 @@ pub fn listen(settings: &Settings) -> SocketAddr {
 pub async fn make_code(folder: &Folder, settings: &Settings, service: &ClientService) -> Result<String, SetupError> {
     if !folder.0.join(AUTHORITY_KEY).exists() {
         let next = "Add a node to another cluster as docs/operate/separate-processes.md says";
-        return Err(SetupError(format!("{} is no folder of `lockstep serve`. {next}", folder.0.display())));
+        return Err(SetupError(format!("{} was not created by `lockstep serve`. {next}", folder.0.display())));
     }
     let authority = CertificateDer::from_pem_slice(folder.keys()?.signer.certificate.as_bytes());
-    let authority =
-        authority.map_err(|error| SetupError(format!("the authority's certificate is damaged: {error}")))?;
+    let authority = authority.map_err(|error| SetupError(format!("the CA certificate is damaged: {error}")))?;
     let address = address(host_of(settings.node_address().as_str()), listen(settings).port());
     let code = Code { secret: crate::random()?, authority: code::digest(&authority), address };
     let view = service

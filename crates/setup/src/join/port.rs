@@ -94,7 +94,7 @@ impl Source {
     /// The code is tried first, so that a stranger causes one read at most. It is used up last.
     async fn admit(&self, Request { secret, release, address }: &Request) -> Result<Grant, SetupError> {
         let unavailable =
-            || SetupError::new("the cluster does not serve at the moment. Check it with `lockstep status`");
+            || SetupError::new("the cluster is unavailable at the moment. Check it with `lockstep status`");
         let mut codes = self.service.read_metadata::<JoinCodes>().await.map_err(|_| unavailable())?;
         codes.redeem(secret, address, now_s(), 0)?;
         if release != RELEASE {

@@ -45,7 +45,7 @@ fn bounded(file: impl Read) -> io::Result<Vec<u8>> {
 
 impl Source {
     fn of_zip(path: &Path) -> io::Result<Self> {
-        let no_zip = |_| io::Error::other("it is no picture, no folder and no complete zip");
+        let no_zip = |_| io::Error::other("it is not a picture, a folder or a complete zip");
         let zip = ZipArchive::new(File::open(path)?).map_err(no_zip)?;
         let name = |index| Some(String::from_utf8_lossy(zip.by_index_data(index).ok()?.name_raw()).replace('\\', "/"));
         let named = (0..zip.len()).filter_map(|index| Some((name(index)?, index)));

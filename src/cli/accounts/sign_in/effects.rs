@@ -11,7 +11,7 @@ pub async fn of(operator: &Operator, old: &SignInRules, change: &ChangeSignIn) -
             Vec::from_iter(locked_out_admins(operator).await?)
         }
         ChangeSignIn::RequiresFactor(true) if !old.requires_factor => {
-            vec!["this signs out all people who have a password and no second factor".to_owned()]
+            vec!["this signs out all people who have a password but no two-factor authentication".to_owned()]
         }
         ChangeSignIn::Passwords(_) | ChangeSignIn::RequiresFactor(_) | ChangeSignIn::SsoPasskeys(_) => Vec::new(),
     })

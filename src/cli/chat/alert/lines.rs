@@ -120,7 +120,7 @@ fn happening(entry: &AlertMoment, card: &AlertJson) -> String {
         MomentType::Restarted => format!("the policy started again ({})", safe_or_empty(entry.cause.as_ref())),
         MomentType::Snoozed => format!("snoozed by {by} until {until}"),
         MomentType::Paused => format!("the source is paused until {until}"),
-        MomentType::Low => "the severity is low, so nobody was rung".to_owned(),
+        MomentType::Low => "the severity is low, so nobody was paged".to_owned(),
         MomentType::Handover => format!("a handover rang {people}"),
         MomentType::RangOwner => format!("the update rang its owner {people}"),
         MomentType::Accepted => format!("the ring for {people} was accepted by {}", listed(&entry.ways)),
@@ -156,7 +156,7 @@ fn team(team: &OnCallTeamJson, now: Timestamp) -> Vec<String> {
 
     let mut lines = vec![head];
     for gap in &team.gaps {
-        let problem = if gap.user.is_some() { "cannot be rung" } else { "is on call" };
+        let problem = if gap.user.is_some() { "cannot be paged" } else { "is on call" };
         lines.push(format!(
             "    gap: {} {problem} from {} to {} UTC",
             person(&gap.user),
@@ -221,7 +221,7 @@ mod tests {
 
         let expected = [
             "ops  ada  until 2027-03-04 09:00:00 UTC, then bob",
-            "    gap: bob cannot be rung from 2027-03-04 09:00:00 to 2027-03-05 09:00:00 UTC",
+            "    gap: bob cannot be paged from 2027-03-04 09:00:00 to 2027-03-05 09:00:00 UTC",
         ];
         assert_eq!(on_day(2), expected);
         assert_eq!(on_day(1)[0], "ops  ada", "with a wrong clock");

@@ -21,7 +21,7 @@ use std::time::Duration;
 
 const TIMEOUT: Duration = Duration::from_secs(20);
 
-/// A failure is only told, because the last resort must work without the backups.
+/// A failure is only reported, because the last resort must work without the backups.
 pub(super) fn describe(
     storage: &mut Storage<Engine>,
     settings: &Settings,
@@ -44,7 +44,7 @@ fn compare(
 ) -> Result<String, CommandError> {
     let (team, _) = read_metadata::<TeamSettings>(storage.kv_mut())?.unwrap_or_default();
     let (backups, _) = read_metadata::<Backups>(storage.kv_mut())?.unwrap_or_default();
-    let place = team.backups.clone().ok_or_else(|| CommandError::new("this node knows no place for them"))?.place;
+    let place = team.backups.clone().ok_or_else(|| CommandError::new("this node does not know their location"))?.place;
     let address = safe(&place.to_string());
 
     let all = list(place.clone(), team.folder_id(&place), settings.outgoing_policy()?)?;

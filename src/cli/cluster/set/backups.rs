@@ -58,7 +58,7 @@ impl Arguments {
     pub(super) async fn run(&self, team: &Team) -> Result<(), CommandError> {
         let service = team.operator.service();
         let Some(address) = &self.address else {
-            team.change(NAME, "The team makes no more backups".into(), |settings| settings.backups = None).await?;
+            team.change(NAME, "Nightly backups are now turned off".into(), |settings| settings.backups = None).await?;
             service.change_metadata(Backups::turn_off).await?;
             if self.forget {
                 service.change_metadata(Backups::forget_place).await?;

@@ -134,7 +134,10 @@ fn require_no_other(choice: &BucketChoice, wanted: &BucketSettings) -> Result<()
 async fn forget(team: &Team, location: &str) -> Result<(), CommandError> {
     let service = team.operator.service();
     if !service.read_metadata::<BucketChoice>().await?.former.contains(location) {
-        return Err(CommandError::new(format!("{} is no former folder. `lockstep erase` names them", safe(location))));
+        return Err(CommandError::new(format!(
+            "{} is not a former folder. `lockstep erase` names them",
+            safe(location)
+        )));
     }
 
     team.change(NAME, format!("The former folder {location} counts as deleted"), |_| {}).await?;
@@ -149,7 +152,7 @@ async fn leave(team: &Team) -> Result<(), CommandError> {
         && let Some(BucketSettings { address, .. }) = &before.settings
     {
         team.change(NAME, format!("All files now move back from {address} to the machines"), |_| {}).await?;
-        say("This goes on if you press Ctrl-C.");
+        say("This continues if you press Ctrl-C.");
     }
     let turn = |choice: &mut BucketChoice| {
         choice.trouble = None;

@@ -87,8 +87,8 @@ impl LdapArguments {
     fn server(&self, typed: &str) -> Result<Server, CommandError> {
         let url =
             Url::parse(typed.trim()).ok().filter(|url| ["ldap", "ldaps"].contains(&url.scheme()) && url.has_host());
-        let url = url
-            .ok_or_else(|| CommandError::usage("write the address as ldaps://HOST, or as ldap://HOST for StartTLS"))?;
+        let url =
+            url.ok_or_else(|| CommandError::usage("write the URL as ldaps://HOST, or as ldap://HOST for StartTLS"))?;
         let read = |path: &PathBuf| {
             let pem = crate::settings::read_text(path, "--authority")
                 .ok()
@@ -114,7 +114,7 @@ impl LdapArguments {
     pub(super) async fn run(&self, team: &Team) -> Result<(), CommandError> {
         let service = team.operator.service();
         if self.off {
-            change(team, "ldap", "The team takes no people from LDAP any more".into(), |all| all.ldap = None).await?;
+            change(team, "ldap", "LDAP sync is now turned off".into(), |all| all.ldap = None).await?;
             return Ok(release(&service, Source::Ldap).await?);
         }
         if let Some(url) = &self.url {
@@ -136,8 +136,11 @@ impl LdapArguments {
 }
 
 async fn require_accounts(team: &Team) -> Result<(), CommandError> {
-    let open =
-        || CommandError::new("the cluster is open, so it has no accounts to manage; close it with `lockstep auth on`");
+    let open = || {
+        CommandError::new(
+            "sign-in is not required, so the cluster has no accounts to manage; require it with `lockstep auth on`",
+        )
+    };
     team.operator.has_accounts().await?.then_some(()).ok_or_else(open)
 }
 
@@ -154,11 +157,11 @@ async fn change(
 
 pub(super) async fn set_scim(team: &Team, is_on: bool, confirmation: &Confirmation) -> Result<(), CommandError> {
     let present: Directory = team.operator.service().read_metadata().await?;
-    let loss = "this ends the token with which the company's directory removes leavers".to_owned();
+    let loss = "this revokes the token with which the company's directory removes people who leave".to_owned();
     confirmation.require(present.scim.map(|_| loss).as_slice()).await?;
 
     if !is_on {
-        change(team, "scim", "No directory manages people through SCIM any more".into(), |all| all.scim = None).await?;
+        change(team, "scim", "SCIM is now turned off".into(), |all| all.scim = None).await?;
         return Ok(release(&team.operator.service(), Source::Scim).await?);
     }
     require_accounts(team).await?;

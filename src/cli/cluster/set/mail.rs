@@ -60,7 +60,7 @@ impl Arguments {
     pub(super) async fn run(&self, team: &Team) -> Result<(), CommandError> {
         let Some((host, from)) = self.host.as_deref().zip(self.from.clone()) else {
             return team
-                .change(MAIL, "The team has no mail server any more".into(), |settings| settings.mail = None)
+                .change(MAIL, "The team no longer has a mail server".into(), |settings| settings.mail = None)
                 .await;
         };
         let receiver = match &self.test {
@@ -72,12 +72,11 @@ impl Arguments {
         let tested = mail::test(&mailer, receiver.as_deref(), &team.own.gateway_url()).await;
         tested.map_err(unchanged)?;
         match receiver {
-            Some(address) => say(format_args!("{} has taken a test mail for {address}.", server.host)),
-            None => {
-                say("The connection works. No admin has an address, so no mail was sent; --test ADDRESS sends one.")
-            }
+            Some(address) => say(format_args!("{} accepted a test email for {address}.", server.host)),
+            None => say("The connection works. No admin has an email address, so no email was sent; --test ADDRESS \
+                     sends one."),
         }
-        let sentence = format!("All mail now goes through {}, from {}", server.host, server.from);
+        let sentence = format!("All email now goes through {}, from {}", server.host, server.from);
         team.change(MAIL, sentence, |settings| settings.mail = Some(server.clone())).await
     }
 
@@ -94,7 +93,7 @@ impl Arguments {
     fn sign_in(&self, user: String) -> Result<SignIn, CommandError> {
         let read = |what| secret::read(self.secret_file.as_deref(), what, "--secret-file");
         let Some((id, url)) = self.oauth_client.clone().zip(self.oauth_url.clone()) else {
-            return Ok(SignIn::Password { user, password: read("the password for mail")? });
+            return Ok(SignIn::Password { user, password: read("the password for the mail server")? });
         };
         let client =
             OAuthClient { url, id, secret: read("the secret of the client")?, scope: self.oauth_scope.clone() };

@@ -1,4 +1,5 @@
-//! `lockstep set`: shows and changes the settings of the whole team. Each change is tested first, and told to all admins.
+//! `lockstep set`: shows and changes the settings of the whole team. Each change is tested first, and reported to all
+//! admins.
 
 mod backups;
 mod bucket;
@@ -139,7 +140,7 @@ impl Team {
         if !differing.is_empty() {
             let gateways = safe(&differing.join(", "));
             complain(format_args!(
-                "lockstep: warning: the own file of {gateways} has values for this, and they win there"
+                "lockstep: warning: the settings file of {gateways} also sets this, and takes precedence there"
             ));
         }
         Ok(())
@@ -148,25 +149,23 @@ impl Team {
     /// People expect a second list to add to the first one, so the command asks before it drops a host. `--off` says so itself.
     async fn allow_hosts(&self, hosts: &[String], confirmation: &Confirmation) -> Result<(), CommandError> {
         let sentence = if hosts.is_empty() {
-            "Pushes, apps and link previews may reach only public hosts now".to_owned()
+            "Push notifications, apps and link previews may reach only public hosts now".to_owned()
         } else {
             let former = Stored::read(&self.operator.service()).await?.settings.allowed_hosts;
             let dropped = former.iter().filter(|host| !hosts.contains(host));
             let effect = |host| format!("this list replaces the present one, so Lockstep will no longer reach {host}");
             confirmation.require(&Vec::from_iter(dropped.map(effect))).await?;
-            format!("Pushes, apps and link previews may now reach {}", hosts.join(", "))
+            format!("Push notifications, apps and link previews may now reach {}", hosts.join(", "))
         };
         self.change(ALLOWED_HOSTS, sentence, |settings| settings.allowed_hosts = hosts.to_vec()).await
     }
 
     async fn set_ping(&self, typed: Option<String>) -> Result<(), CommandError> {
         let Some(typed) = typed else {
-            return self
-                .change("ping", "No outside service gets a ping any more".into(), |settings| settings.ping = None)
-                .await;
+            return self.change("ping", "Pings are now turned off".into(), |settings| settings.ping = None).await;
         };
         let url = Url::parse(typed.trim()).ok().filter(|url| ["http", "https"].contains(&url.scheme()));
-        let url = url.ok_or_else(|| CommandError::usage("write the whole address, with https://"))?;
+        let url = url.ok_or_else(|| CommandError::usage("write the full URL, with https://"))?;
         let tested = Client::new(self.own.outgoing_policy()?.trusting(url.as_str()).into()).ping(url.as_str()).await;
         tested.map_err(unchanged)?;
         let sentence =

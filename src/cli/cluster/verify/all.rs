@@ -50,7 +50,7 @@ impl State {
 
     fn text(self) -> &'static str {
         match self {
-            Self::Whole => "whole",
+            Self::Whole => "intact",
             Self::Unchecked => "NOT FULLY CHECKED",
             Self::Damaged => "DAMAGED",
         }
@@ -127,7 +127,7 @@ async fn backup(operator: &Operator, key: Option<RecoveryKey>) -> Result<Part, C
         .clone()
         .ok_or_else(|| CommandError::new("the team has no nightly backups. Run `lockstep set backups ADDRESS`"))?;
     let backups: Backups = service.read_metadata().await?;
-    let none = "none was made since the last restore or choice of a place. Run `lockstep backup --now`";
+    let none = "none was made since the last restore or change of location. Run `lockstep backup --now`";
     let made = backups.made(&plan).last().ok_or_else(|| CommandError::new(none))?;
 
     let hours = jiff::Timestamp::now().duration_since(made.at()).as_hours();

@@ -38,7 +38,9 @@ pub fn line(id: NodeId, checked: &Checked) -> Option<String> {
     let said = match checked {
         Err(why) => format!("not read: {}", safe(why)),
         Ok(FileCheck { files: 0, .. }) => return None,
-        Ok(FileCheck { files, bytes, faulty }) if faulty.is_empty() => format!("all {files} are whole ({bytes} bytes)"),
+        Ok(FileCheck { files, bytes, faulty }) if faulty.is_empty() => {
+            format!("all {files} are intact ({bytes} bytes)")
+        }
         Ok(FileCheck { files, faulty, .. }) => {
             let named = Vec::from_iter(faulty.iter().take(NAMED_MAX).map(ToString::to_string)).join(", ");
             format!("{} of {files} are DAMAGED OR MISSING, such as {named}", faulty.len())

@@ -45,7 +45,7 @@ impl<F: AsyncFn(&Catalog) -> Result<(), Error>> Save for F {}
 pub fn make(attempt: &Attempt, config: &Path) -> Result<(Timestamp, u64), String> {
     let written = async {
         let written = PanicBoundary::Job.around(pin!(write(attempt, config))).await;
-        written.map_err(|Panicked| CommandError::new("a bug has ended it; the log has the cause"))?
+        written.map_err(|Panicked| CommandError::new("a bug stopped it; the log has the cause"))?
     };
     block_on(written).map_err(|failure| failure.text)
 }
@@ -149,7 +149,7 @@ pub async fn request(operator: &Operator, checks_all: bool) -> Result<(BackupPla
     }
     let service = operator.service();
     let unset =
-        || CommandError::new("this team has no place for backups. Choose one with `lockstep set backups ADDRESS`");
+        || CommandError::new("this team has no backup location. Choose one with `lockstep set backups ADDRESS`");
     let plan = service.read_metadata::<TeamSettings>().await?.backups.ok_or_else(unset)?;
     let request = |backups: &mut Backups| {
         let number = backups.request();
@@ -167,7 +167,7 @@ pub async fn wait_and_report(
     request: u64,
     checks_all: bool,
 ) -> Result<(), CommandError> {
-    say(format_args!("A backup to {} begins. It goes on if you press Ctrl-C.", plan.place));
+    say(format_args!("A backup to {} begins. It continues if you press Ctrl-C.", plan.place));
     let made = wait(operator, plan, request).await?;
 
     let [all, sent] = [made.bytes, made.sent_bytes].map(bytes);
@@ -203,16 +203,16 @@ pub async fn wait(operator: &Operator, plan: &BackupPlan, request: u64) -> Resul
         }
         let have_all_failed = live.iter().all(|gateway| backups.failed_at.contains_key(gateway));
         match backups.failure() {
-            Some((gateway, trouble)) if have_all_failed || busy_at.elapsed() > TURNS => {
+            Some((gateway, last_error)) if have_all_failed || busy_at.elapsed() > TURNS => {
                 let next = "Earlier backups are kept, and the server tries again every 10 minutes";
                 return Err(CommandError::new(format!(
                     "the backup has failed at {gateway}: {}. {next}",
-                    safe(&trouble.cause)
+                    safe(&last_error.cause)
                 )));
             }
             None if busy_at.elapsed() > TIMEOUT => {
                 return Err(CommandError::new(
-                    "no gateway has begun the backup. It begins when one runs that is no rehearsal",
+                    "no gateway has begun the backup. It begins when one runs that is not a rehearsal",
                 ));
             }
             Some(_) | None => {}

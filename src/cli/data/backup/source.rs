@@ -173,7 +173,7 @@ impl Source {
         Head { cluster: self.view.cluster, view: self.view.number, made_at: now(), since }
     }
 
-    /// Tells the cluster of a finished backup. A copy that may be stale must not hide the problem of missing backups.
+    /// Reports a finished backup to the cluster. A copy that may be stale must not hide the problem of missing backups.
     pub(super) async fn announce(&self, at: Timestamp) {
         if self.is_current {
             self.operator.notify(&self.operator.gateway.cluster().await, &Notice::BackupMade(at)).await;

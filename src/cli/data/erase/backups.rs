@@ -27,7 +27,7 @@ pub(super) async fn delete_earlier(operator: &Operator) -> Result<(), CommandErr
     let request = operator.service().change_metadata(|backups: &mut Backups| backups.drop_before(&kept)).await?;
     let request =
         request.ok_or_else(|| CommandError::new("the new backup is damaged or gone. Run this command again"))?;
-    complain("lockstep: it is whole. A second backup now deletes the earlier ones, also if you press Ctrl-C");
+    complain("lockstep: it is intact. A second backup now deletes the earlier ones, even if you press Ctrl-C");
 
     let unfinished = "the second backup has not succeeded, so the next one deletes them. See `lockstep status`";
     nightly::wait(operator, &plan, request).await.map(drop).map_err(|_| CommandError::new(unfinished))

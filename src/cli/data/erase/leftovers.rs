@@ -1,4 +1,8 @@
 //! Finds the places that may keep deleted data, and that only an operator can clean.
+//!
+//! The objects of a deleted file are deleted within a day, or at once by `lockstep erase`. If several teams share one
+//! bucket URL, the other teams' folders are listed as leftovers too. The check for noncurrent versions needs
+//! `s3:ListBucketVersions`, and `erase --strict` fails without it. Backblaze turns versioning on by default.
 
 use crate::cli::cluster::process::DRAFT;
 use crate::cli::common::CommandError;

@@ -63,7 +63,7 @@ pub async fn at_once<I, T>(
 }
 
 pub fn unexpected() -> CommandError {
-    stopped("the cluster gave an answer of the wrong kind")
+    stopped("the cluster sent a response of the wrong kind")
 }
 
 /// Repeats a request that the cluster had no time for, as during a view change. Such a request has had no effect.

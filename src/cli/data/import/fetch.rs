@@ -1,6 +1,11 @@
 //! `--fetch-files`: downloads the files of an export into a folder beside it, before the first write.
 //!
-//! A file gets its name only when it is whole, so a second run fetches only the missing ones. No message shows a token.
+//! A file gets its name only when it is complete, so a second run fetches only the missing ones. A message that was
+//! imported with only a link gets its file in a later run, and keeps the link. Downloads use the outgoing proxy if one
+//! is set, and no output contains a token.
+//!
+//! The report counts the files that Slack refuses, or whose size differs from the export. The command stops if the host
+//! is unreachable or the disk is full.
 
 use super::cluster::at_once;
 use crate::cli::common::CommandError;

@@ -4,6 +4,17 @@
 //! - Only the operator makes a private conversation public.
 //! - A newer archive adds and removes members, and an older one does neither. If two archives are equally old, their
 //!   order is unknown: members leave, but nobody joins a private conversation.
+//! - Members join or leave before the new messages arrive. A private conversation without `members` is left out as
+//!   damaged, and its readers stay as they are.
+//! - To undo a mistaken `--newest`, import the right export with `--newest`. The report names that export.
+//! - Known channels keep their names, titles, topics and archive flags. A purpose and bookmarks arrive once, and
+//!   replace no local ones. The report names public channels that are missing from the export.
+//!
+//! Some imports move messages. A channel that has become private keeps its retention period, but a move with
+//! `--channel` does not carry it over. If a group conversation now has other members, its imported messages move to a
+//! conversation of those members. Moved messages get new ids, belong to the import that moved them, and keep their
+//! local edits and deletions. Bots need the new channel's id. Until a move has finished, the readers of the old channel
+//! still see its messages.
 
 use super::cluster::{Cluster, REQUESTS_AT_ONCE, at_once};
 use crate::cli::common::CommandError;

@@ -189,12 +189,12 @@ async fn directory(
             )));
         }
         if [UserName::operator(), UserName::webhook()].iter().any(|reserved| reserved.as_str() == ours) {
-            return Err(wrong("this handle is reserved; choose another one"));
+            return Err(wrong("this username is reserved; choose another one"));
         }
         let existing = UserName::new(ours).ok().filter(|user| directory.accounts.contains_key(user));
         let user = existing.map_or_else(|| UserName::handle(ours), Ok).map_err(|invalid| wrong(&invalid.reason))?;
         if directory.groups.contains_key(user.as_str()) {
-            return Err(wrong("a group has this handle; choose another one"));
+            return Err(wrong("a group has this name; choose another one"));
         }
         directory.chosen.insert(theirs.clone(), user);
     }

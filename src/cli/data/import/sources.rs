@@ -38,7 +38,7 @@ pub async fn slack(Slack { common, fetch_files, file_host, stars_of }: &Slack) -
     Ok(show(common, &report, cluster.mode()))
 }
 
-/// Takes the handle at Slack, or else the one here.
+/// Takes the username at Slack, or else the one here.
 fn listed_user(state: &State, handle: &str) -> Result<UserName, CommandError> {
     let bare = handle.trim_start_matches('@');
     let ours = state.report.renamed.get(&format!("@{bare}")).map_or(bare, |ours| ours.trim_start_matches('@'));

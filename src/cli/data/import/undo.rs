@@ -2,6 +2,12 @@
 //!
 //! An import owns the messages of its workspace that arrived from its start up to the next import of that workspace.
 //! The imports from before cluster version 10 have no records, so they count as one for each workspace.
+//!
+//! An undo keeps profile pictures, and the edits and reactions that the import wrote into earlier messages. It gives
+//! nobody access again: the next import restores a private conversation as private, with its last members, and needs
+//! `--newest` to add members from an archive that is not newer. Moved messages do not move back, so the undo removes
+//! them, and an import of the earlier archive restores them. The next import fills a placeholder again, at its old
+//! position.
 
 use super::cluster::{Cluster, Held};
 use crate::cli::common::confirmation::Confirmation;

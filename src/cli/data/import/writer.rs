@@ -80,7 +80,7 @@ impl<'c> Writer<'c> {
             if self.cluster.try_write(archive.clone()).await?.is_err()
                 && let Some(service) = self.cluster.service()
             {
-                // In a closed cluster, only its creator and the admins archive a channel.
+                // In a cluster with accounts, only its creator and the admins archive a channel.
                 let no_admin = || {
                     CommandError::new(format!(
                         "only an admin can archive #{channel}; add one with `lockstep user add --admin`"
@@ -294,11 +294,13 @@ impl<'c> Writer<'c> {
         match self.put_file(channel, (posted_at, position), info, content, bytes_max).await? {
             Ok(()) => self.answers.files += 1,
             Err(Refusal::FilesFull) => {
-                self.answers
-                    .lose("file without room: raise the limit with `lockstep set files`, and import again", &path);
+                self.answers.lose(
+                    "file that exceeds the quota: raise the limit with `lockstep set files`, and import again",
+                    &path,
+                );
             }
             Err(Refusal::NoRoomForFiles) => {
-                self.answers.lose("file without room: make room on the disks, and import again", &path);
+                self.answers.lose("file that does not fit on the disks: free some disk space, and import again", &path);
             }
             Err(_) => self.answers.lose(FILE_DIFFERS, &path),
         }

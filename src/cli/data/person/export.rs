@@ -1,4 +1,8 @@
 //! Writes a zip with all that the cluster holds about one person. It has no message or file of anybody else.
+//!
+//! A forward therefore contains only the person's own comment, and a delivered reminder is missing because it is the
+//! bot's message. `on-call.json` has the person's devices without their URLs, their last test, and their positions in
+//! schedules and policies, but not their acknowledgements. `votes.json` leaves out anonymous polls.
 
 use super::on_call;
 use crate::cli::common::progress::Phase;

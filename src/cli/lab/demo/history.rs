@@ -8,7 +8,7 @@ use std::{fs, io};
 
 #[derive(Deserialize)]
 pub struct History {
-    /// The full name of each handle.
+    /// The full name of each username.
     pub people: BTreeMap<String, String>,
     channels: BTreeMap<String, Channel>,
 }

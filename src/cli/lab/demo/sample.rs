@@ -60,7 +60,7 @@ pub fn refuse_other_data(layout: &Layout) -> Result<(), CommandError> {
     Ok(())
 }
 
-/// Returns the handles that can sign in, with their links.
+/// Returns the usernames that can sign in, with their links.
 pub async fn fill(layout: &Layout, operator: &Operator) -> Result<Vec<(&'static str, String)>, CommandError> {
     let sample: Sample = serde_json::from_str(include_str!("sample.json")).map_err(failed)?;
     operator.write(CloseCluster {}).await?;
@@ -72,7 +72,7 @@ pub async fn fill(layout: &Layout, operator: &Operator) -> Result<Vec<(&'static 
     command(config, &["user", "change", ADMIN, "--admin", "true"]).await?;
     command(config, &["group", "add", "ops", "--add", &format!("{ADMIN},{COLLEAGUE}")]).await?;
 
-    // Before the tokens, because a used account is told of each new link.
+    // Before the tokens, because a used account is notified of each new link.
     let mut links = Vec::new();
     for handle in [ADMIN, COLLEAGUE] {
         let user = UserName::handle(handle)?;

@@ -49,9 +49,9 @@ pub(super) async fn report_long_wait(
     }
 }
 
-/// Starts a thread, because a backup waits for the disk. Tells the cluster each new result.
+/// Starts a thread, because a backup waits for the disk. Reports each new result to the cluster.
 pub(super) async fn back_up_nightly(folder: &Folder, settings: &Settings, operator: &Operator) -> ! {
-    let (tell, mut results) = watch::channel(None);
+    let (sender, mut results) = watch::channel(None);
     if settings.backup.dir.as_os_str().is_empty() {
         results.mark_changed(); // Ends a failure from earlier settings.
     } else {
@@ -61,13 +61,13 @@ pub(super) async fn back_up_nightly(folder: &Folder, settings: &Settings, operat
             }
         };
         let nightly = Nightly { folder: folder.clone(), settings: settings.backup.clone(), cluster, checked: None };
-        let tell = tell.clone();
-        std::thread::spawn(move || nightly.run(&tell));
+        let sender = sender.clone();
+        std::thread::spawn(move || nightly.run(&sender));
     }
     let process = super::process_name(settings);
-    let trouble = |cause| LastError { at: now(), host: settings.backup.dir.display().to_string(), cause };
+    let last_error = |cause| LastError { at: now(), host: settings.backup.dir.display().to_string(), cause };
     while results.changed().await.is_ok() {
-        let result = results.borrow_and_update().clone().map(|result| result.map_err(trouble));
+        let result = results.borrow_and_update().clone().map(|result| result.map_err(last_error));
         while chores::report(&operator.service(), BACKUP, &process, result.clone()).await.is_err() {
             tokio::time::sleep(BACKUP_POLL).await;
         }
@@ -84,7 +84,7 @@ struct Nightly {
 }
 
 impl Nightly {
-    fn run(mut self, tell: &watch::Sender<Option<Result<(), String>>>) {
+    fn run(mut self, sender: &watch::Sender<Option<Result<(), String>>>) {
         loop {
             let file = nightly::current(&self.settings, self.cluster, jiff::Timestamp::now());
             let damaged = file.with_added_extension("damaged");
@@ -101,8 +101,8 @@ impl Nightly {
                 ),
                 Ok(()) => (Ok(()), BACKUP_POLL),
             };
-            if tell.borrow().as_ref() != Some(&result) {
-                tell.send_replace(Some(result.inspect_err(|cause| log::warn!("nightly backup: {cause}"))));
+            if sender.borrow().as_ref() != Some(&result) {
+                sender.send_replace(Some(result.inspect_err(|cause| log::warn!("nightly backup: {cause}"))));
             }
             std::thread::sleep(pause);
         }

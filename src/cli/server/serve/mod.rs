@@ -130,11 +130,7 @@ pub fn join_code(JoinCode { end, config, json }: &JoinCode) -> Result<ExitCode, 
     if *end {
         let ended =
             block_on(async { Ok::<_, CommandError>(end_codes(&Operator::new(&file, TIMEOUT)?.service()).await?) })?;
-        print(
-            *json,
-            &json!({ "ended": ended }),
-            [format!("No code works any more. Codes that were still open: {ended}.")],
-        );
+        print(*json, &json!({ "ended": ended }), [format!("All join codes are revoked. Unused codes: {ended}.")]);
         return Ok(ExitCode::SUCCESS);
     }
     let settings = Settings::load_any(&file)?.0;

@@ -62,7 +62,7 @@ enum Obstacle {
     MachineMissing,
     #[error("the machine of {0} restarts")]
     TurnOf(String),
-    #[error("the turn cannot be stored: {0}")]
+    #[error("the restart request cannot be stored: {0}")]
     Unstored(String),
 }
 

@@ -111,7 +111,8 @@ impl Welcome {
         for other in accounts.iter().filter(|account| account.is_admin && !is_meant(&account.user)) {
             let other = other.user.as_str();
             complain(format_args!(
-                "lockstep: warning: {other} stays an admin. If that handle was a mistake, run `lockstep user disable {other}`"
+                "lockstep: warning: {other} stays an admin. If that username was a mistake, run `lockstep user \
+                 disable {other}`"
             ));
         }
         if let Some(known) = accounts.iter().find(|account| account.is_admin && is_meant(&account.user)) {
@@ -144,7 +145,7 @@ async fn advise(operator: &Operator, settings: &Settings) {
     if settings.acme.enabled && !settings.former_hosts().is_empty() {
         say(format_args!(
             "Former names send browsers here, where people sign in again. With single sign-on, the provider needs \
-             the redirect address {}/sso.",
+             the redirect URL {}/sso.",
             settings.gateway_url()
         ));
     }
@@ -212,7 +213,8 @@ async fn wait_for_parts(operator: &Operator, settings: &Settings) -> Result<usiz
             _ => {
                 let address = settings.node_address();
                 return Err(CommandError::new(format!(
-                    "this machine takes no part yet. Check that the others reach {address} and the next port, and read its log"
+                    "this machine has not joined the cluster yet. Check that the others reach {address} and the \
+                     next port, and read its log"
                 )));
             }
         }

@@ -1,10 +1,13 @@
-//! Promise S9 (`--alerts`): a source opens alerts during the faults, and a third of them are acknowledged
-//! or snoozed. Each of those rings again, when its silence ends or its severity rises.
+//! Promise S9 (`--alerts`): a source opens alerts throughout the faults, each with steps at 0, 5 and 10 s.
 //!
-//! Each request is repeated until it is confirmed. So the drill knows which alerts and acknowledgements must exist.
-//! `team` sets up the people, and `checker` judges the timelines.
+//! A third of them are acknowledged or snoozed for 6 s just as a step is due, and half of those then rise in severity.
+//! Each of that third pages again, when its silence ends or its severity rises. The drill fails if an alert is lost, if
+//! a step is missed, doubled or fired during a silence, if a silence does not end, or if an update does not page.
 //!
-//! Not here: the delivery of rings to devices. The drill contacts no outside service.
+//! Each request is repeated until it is confirmed, so the drill knows which alerts and acknowledgements must exist.
+//! `team` sets up the people, and `checker` checks the timelines.
+//!
+//! Not here: delivery to devices. The drill contacts no outside service.
 
 mod checker;
 mod team;

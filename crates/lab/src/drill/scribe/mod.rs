@@ -3,6 +3,20 @@
 //! Only the scribe writes to its channel. It repeats each write until the write is confirmed, and only then reads
 //! through every gateway. So the scribe always knows which messages a read must show. A read without an answer is
 //! skipped. `model` judges the answers.
+//!
+//! The report counts these checks under `content`:
+//! - `deletions`: a deleted message keeps its position without text or extras, also in the response to its repeated
+//!   post.
+//! - `threads`: `thread`, `reply_count`, the list of replies, and the newest 20 messages with and without replies are
+//!   exact.
+//! - `extras`: extras are returned as they were sent, and an edit keeps, replaces or removes them.
+//! - `search`: a search finds current texts, and no deleted or earlier ones.
+//! - `inbox` (with accounts): replies, mentions, edits and `@channel` stay new until they are read, done or deleted
+//!   (S7).
+//! - `mentions` (with accounts): the count matches the read position in the same response, and excludes deleted
+//!   messages.
+//! - `positions` (with accounts): the read position is one that the user sent, possibly an older one, and never becomes
+//!   null again.
 
 mod inbox;
 mod model;

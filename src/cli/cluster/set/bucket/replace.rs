@@ -50,7 +50,7 @@ pub(super) async fn run(
     replacement.complete().await?;
     replacement.take_over().await?;
 
-    say(format_args!("All files are whole in {address}, which is now the team's bucket."));
+    say(format_args!("All files are intact in {address}, which is now the team's bucket."));
     if let Some(location) = before.location() {
         complain(format_args!("lockstep: warning: {}", Leftover::former_bucket(&location)));
     }
@@ -123,7 +123,7 @@ impl Replacement<'_> {
             return Ok(());
         }
         Err(CommandError::new(format!(
-            "neither bucket gives these files: {}. Copy the folder {} again, take them from the backups with \
+            "neither bucket has these files: {}. Copy the folder {} again, take them from the backups with \
              --key-file, or delete their messages. The team keeps its bucket",
             names(&gaps),
             self.before.folder()
