@@ -140,7 +140,7 @@ pub struct Frozen {
 
 /// Takes snapshots of an open directory, on any thread.
 pub struct Freezer {
-    place: PathBuf,
+    engine_folder: PathBuf,
     database: Database,
     tables: Tables,
     writing: Arc<Mutex<ChangedRows>>,
@@ -203,21 +203,21 @@ impl Engine {
         let lock = DirectoryLock::take(directory)?;
         let reserve = Arc::new(Reserve::of(directory));
         let reserved_bytes = reserve.held_bytes();
-        let place = directory.join("engine");
-        if !place.try_exists().map_err(at(&place))? {
+        let engine_folder = directory.join("engine");
+        if !engine_folder.try_exists().map_err(at(&engine_folder))? {
             reserve.make_space(0);
-            create(directory, &place)?;
+            create(directory, &engine_folder)?;
         }
-        version::check(&place)?;
+        version::check(&engine_folder)?;
         // Earlier releases left the data readable for all. The directory above may be the operator's, and stays as it is.
-        if let Err(error) = fs::set_permissions(&place, fs::Permissions::from_mode(PRIVATE)) {
-            log::warn!("{}: other users may be able to read the data: {error}", place.display());
+        if let Err(error) = fs::set_permissions(&engine_folder, fs::Permissions::from_mode(PRIVATE)) {
+            log::warn!("{}: other users may be able to read the data: {error}", engine_folder.display());
         }
-        manifests::check(&place)?;
-        let torn = journal::renew(&place, &reserve)?;
+        manifests::check(&engine_folder)?;
+        let torn = journal::renew(&engine_folder, &reserve)?;
         // The worker may write tables at once.
         reserve.make_space(0);
-        let database = open_database(&place)?;
+        let database = open_database(&engine_folder)?;
         let tables = Tables::open(&database)?;
         let space_for_tables = keep_space_for_tables(&reserve, &database, &tables)?;
         let mark = Mark::open(directory)?;
@@ -226,7 +226,7 @@ impl Engine {
         if torn {
             log::info!("{}: the end of the journal was torn, and was never flushed", directory.display());
         }
-        journal::remove_torn(&place)?;
+        journal::remove_torn(&engine_folder)?;
         let files = FileFolder::open(directory).map_err(at(directory))?.into();
         if !is_worker_busy(&database, &tables) {
             // Otherwise another program would take what the start has left.
@@ -254,7 +254,7 @@ impl Engine {
             segment: None,
             mark,
             reserve,
-            journal_space: JournalSpace::of_newest(&place),
+            journal_space: JournalSpace::of_newest(&engine_folder),
             directory: directory.to_owned(),
             _lock: lock,
         })
@@ -343,7 +343,7 @@ impl Engine {
     /// The directory stays open while the returned value lives.
     pub fn freezer(&self) -> Freezer {
         Freezer {
-            place: self.directory.join("engine"),
+            engine_folder: self.directory.join("engine"),
             database: self.database.clone(),
             tables: self.tables.clone(),
             writing: self.writing.clone(),
@@ -400,7 +400,7 @@ fn new_stamps() -> Result<Stamps, TableError> {
 }
 
 /// Creates the engine's directory under a temporary name, and renames it when it is complete.
-fn create(directory: &Path, place: &Path) -> Result<(), TableError> {
+fn create(directory: &Path, engine_folder: &Path) -> Result<(), TableError> {
     let draft = directory.join("engine.new");
     match fs::remove_dir_all(&draft) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(at(&draft)(error)),
@@ -411,7 +411,7 @@ fn create(directory: &Path, place: &Path) -> Result<(), TableError> {
     database.persist(PersistMode::SyncAll).map_err(engine_error)?;
     drop((keyspaces, database));
     sync_folders(&draft)?;
-    fs::rename(&draft, place).map_err(at(place))?;
+    fs::rename(&draft, engine_folder).map_err(at(engine_folder))?;
     sync_directory(directory)?;
     // The data directory itself may be new, too.
     directory.parent().filter(|parent| !parent.as_os_str().is_empty()).map_or(Ok(()), sync_directory)

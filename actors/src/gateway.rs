@@ -114,7 +114,7 @@ pub trait NodePort: 'static {
         Vec::new()
     }
 
-    /// Lets the nodes know the interval of the probes, so that they can tell when this gateway is missing.
+    /// Lets the nodes know the interval of the probes, so that they can detect when this gateway is missing.
     fn announce_refresh(&mut self, _refresh: Duration) {}
 }
 

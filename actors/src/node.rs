@@ -205,8 +205,8 @@ impl Opened {
             executor.halt("a thread ended before its actor started");
         }
         arbiters.bulk.spawn(report_index(storage.index_lags(), Arc::downgrade(&executor)));
-        let told = executor.clone();
-        let on_change = move |disk_level| told.notify(Note::DiskLevel { disk_level });
+        let notifier = executor.clone();
+        let on_change = move |disk_level| notifier.notify(Note::DiskLevel { disk_level });
         let start_eraser = |_| Eraser::start(storage.clone(), config.data_dir.clone(), executor.me.incarnation);
         let eraser = Arc::new(Mutex::new(executor.me.voter.node().map(start_eraser).transpose()?));
         storage.guard_disk(config.data_dir, config.budgets.reserve_bytes, on_change);
@@ -519,12 +519,12 @@ impl Node {
         loop {
             applied.borrow_and_update();
             let feed = self.storage.feed(consumer.clone(), after, FEED_BYTES_MAX).await;
-            let is_news = match &feed {
+            let has_update = match &feed {
                 Feed::Page(page) => after.is_none_or(|after| page.through.sort_key() > after.sort_key()),
                 Feed::Behind => false,
                 Feed::Reset | Feed::NoEvents => true,
             };
-            if is_news || !matches!(timeout_at(deadline, applied.changed()).await, Ok(Ok(()))) {
+            if has_update || !matches!(timeout_at(deadline, applied.changed()).await, Ok(Ok(()))) {
                 return feed;
             }
         }

@@ -4,7 +4,7 @@ use crate::wall_clock::now;
 use lockstep_protocol::panic_boundaries::PanicBoundary;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// A panic is a problem for an hour. So one that repeats is told only once.
+/// A panic is a problem for an hour. So one that repeats is reported only once.
 const PROBLEM_US: u64 = 3_600_000_000;
 
 static COUNTS: [AtomicU64; PanicBoundary::NAMES.len()] = [const { AtomicU64::new(0) }; _];

@@ -83,7 +83,7 @@ pub struct Compaction {
 impl Freezer {
     /// The journals, the oldest first.
     pub fn journals(&self) -> Result<Vec<PathBuf>, TableError> {
-        journal::journals(&self.place)
+        journal::journals(&self.engine_folder)
     }
 
     /// The number of the engine's next write.
@@ -110,7 +110,7 @@ impl Freezer {
 }
 
 impl Compaction {
-    /// Whether the new tables fit into this room, beside the old ones.
+    /// Whether the new tables fit into this space, beside the old ones.
     pub fn fits(&self, space_bytes: u64) -> Result<bool, TableError> {
         if self.keyspace.disk_space() <= space_bytes {
             return Ok(true);

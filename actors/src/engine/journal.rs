@@ -48,8 +48,8 @@ struct Intact {
 
 /// Checks all journals, and replaces the newest one with a flushed copy of its intact part. Returns whether that journal
 /// was torn. The original then stays until `remove_torn`.
-pub(super) fn renew(place: &Path, reserve: &Reserve) -> Result<bool, TableError> {
-    let mut journals = journals(place)?;
+pub(super) fn renew(engine_folder: &Path, reserve: &Reserve) -> Result<bool, TableError> {
+    let mut journals = journals(engine_folder)?;
     let Some(newest) = journals.pop() else { return Ok(false) };
     let mut last = None;
     for journal in &journals {
@@ -73,28 +73,28 @@ pub(super) fn renew(place: &Path, reserve: &Reserve) -> Result<bool, TableError>
         }
     }
     fs::rename(&draft, &newest).map_err(at(&newest))?;
-    sync_directory(place)?;
+    sync_directory(engine_folder)?;
     Ok(intact.has_rest)
 }
 
 /// Also removes an original that an earlier start has left. It may hold deleted texts.
-pub(super) fn remove_torn(place: &Path) -> Result<(), TableError> {
-    numbered(place, "torn")?.iter().try_for_each(|torn| fs::remove_file(torn).map_err(at(torn)))
+pub(super) fn remove_torn(engine_folder: &Path) -> Result<(), TableError> {
+    numbered(engine_folder, "torn")?.iter().try_for_each(|torn| fs::remove_file(torn).map_err(at(torn)))
 }
 
 /// The journals, oldest first.
-pub(super) fn journals(place: &Path) -> Result<Vec<PathBuf>, TableError> {
-    numbered(place, "jnl")
+pub(super) fn journals(engine_folder: &Path) -> Result<Vec<PathBuf>, TableError> {
+    numbered(engine_folder, "jnl")
 }
 
 pub(super) fn number(journal: &Path) -> Option<u64> {
     journal.file_stem()?.to_str()?.parse().ok()
 }
 
-fn numbered(place: &Path, kind: &str) -> Result<Vec<PathBuf>, TableError> {
+fn numbered(engine_folder: &Path, kind: &str) -> Result<Vec<PathBuf>, TableError> {
     let mut found = Vec::new();
-    for entry in fs::read_dir(place).map_err(at(place))? {
-        let path = entry.map_err(at(place))?.path();
+    for entry in fs::read_dir(engine_folder).map_err(at(engine_folder))? {
+        let path = entry.map_err(at(engine_folder))?.path();
         if path.extension().is_some_and(|extension| extension == kind) {
             found.extend(number(&path).map(|number| (number, path)));
         }

@@ -1,7 +1,7 @@
 //! Allocates the disk space of the journal before the engine writes to it. So a disk that another program fills cannot
 //! make a write of the journal fail.
 //!
-//! The engine does not tell where its journal ends, so the writes are counted here.
+//! The engine does not report where its journal ends, so the writes are counted here.
 
 use super::journal;
 use super::reserve::{FILE_CHUNK_BYTES, Reserve};
@@ -35,9 +35,10 @@ pub(super) struct JournalSpace {
 }
 
 impl JournalSpace {
-    /// `None` if the journal cannot be read. A new journal is a long file without content, so its blocks tell its end.
-    pub(super) fn of_newest(place: &Path) -> Option<Self> {
-        let path = journal::journals(place).ok()?.pop()?;
+    /// `None` if the journal cannot be read. A new journal is a long file without content, so its blocks reveal its
+    /// end.
+    pub(super) fn of_newest(engine_folder: &Path) -> Option<Self> {
+        let path = journal::journals(engine_folder).ok()?.pop()?;
         let next = path.with_file_name(format!("{}.jnl", journal::number(&path)?.saturating_add(1)));
         let file = path.metadata().ok()?;
         let end_bytes = file.len().min(file.blocks().saturating_mul(512));

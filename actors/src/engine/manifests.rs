@@ -17,8 +17,8 @@ use std::path::Path;
 use xxhash_rust::xxh3::xxh3_128;
 
 /// Refuses a manifest that differs from its checksum. The engine itself deals with missing files.
-pub(super) fn check(place: &Path) -> Result<(), TableError> {
-    let folder = place.join("keyspaces");
+pub(super) fn check(engine_folder: &Path) -> Result<(), TableError> {
+    let folder = engine_folder.join("keyspaces");
     let keyspaces = match fs::read_dir(&folder) {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(()),
         keyspaces => keyspaces.map_err(at(&folder))?,

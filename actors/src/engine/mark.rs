@@ -41,7 +41,7 @@ impl Mark {
     pub(super) fn check(&self, flushes: u64) -> Result<(), TableError> {
         let is_new = self.file.metadata().map_err(at(&self.path))?.len() == 0;
         let damaged = |reason: String| Err(damaged_file(&self.path, reason));
-        match OFFSETS.into_iter().filter_map(|place| self.read(place)).max() {
+        match OFFSETS.into_iter().filter_map(|offset| self.read(offset)).max() {
             Some(known) if known > flushes => {
                 return damaged(format!("the engine has only {flushes} of {known} flushes: flushed data is lost"));
             }
@@ -55,14 +55,14 @@ impl Mark {
         self.path.parent().map_or(Ok(()), sync_directory)
     }
 
-    fn read(&self, place: u64) -> Option<u64> {
+    fn read(&self, offset: u64) -> Option<u64> {
         let mut bytes = sealed(0);
-        self.file.read_exact_at(&mut bytes, place).ok()?;
+        self.file.read_exact_at(&mut bytes, offset).ok()?;
         unseal::<[u8; 8]>(&bytes).ok().map(u64::from_be_bytes)
     }
 
     pub(super) fn set(&self, flushes: u64) -> Result<(), TableError> {
-        let place = OFFSETS[usize::from(flushes % 2 == 1)];
-        self.file.write_all_at(&sealed(flushes), place).map_err(at(&self.path))
+        let offset = OFFSETS[usize::from(flushes % 2 == 1)];
+        self.file.write_all_at(&sealed(flushes), offset).map_err(at(&self.path))
     }
 }

@@ -9,6 +9,12 @@
 //!   grow back into that space while the claim lasts. On a full disk, tables wait for as long as the memory allows
 //!   (`Engine::tidy`).
 //!
+//! The reserve has limits. The engine creates tables when it starts, and after about 20 MiB of writes to a full disk,
+//! and up to 32 MiB are then released at a time. Another program that keeps writing gets part of that space. At
+//! hundreds of MiB a second it can get all of it, which stops the process. A client that sends writes of under 1 KiB in
+//! a loop can also use up the reserve. While another machine has free space, a full one keeps storing messages in its
+//! reserve, and stops when that is used up.
+//!
 //! Not here: the size of the reserve, and the level of the disk (`storage/guard.rs`).
 
 use crate::lock;
@@ -44,7 +50,7 @@ pub(crate) struct Disk {
 }
 
 impl Disk {
-    /// `None` if the system tells no size, as for some network file systems.
+    /// `None` if the system reports no size, as for some network file systems.
     pub(crate) fn of(directory: &Path) -> Option<Self> {
         let disk = statvfs(directory).ok().filter(|disk| disk.f_blocks > 0)?;
         let bytes = |blocks: u64| blocks.saturating_mul(disk.f_frsize);
@@ -52,7 +58,7 @@ impl Disk {
     }
 }
 
-/// The free space beside the reserve. Unlimited if the system tells none.
+/// The free space beside the reserve. Unlimited if the system reports none.
 pub(crate) fn free_bytes(directory: &Path) -> u64 {
     Disk::of(directory).map_or(u64::MAX, |disk| disk.free_bytes)
 }

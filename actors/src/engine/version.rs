@@ -13,8 +13,8 @@ const MAGIC: &[u8] = b"FJL";
 const KNOWN: u8 = 3;
 
 /// Refuses an unknown version, and a damaged or missing version file.
-pub(super) fn check(place: &Path) -> Result<(), TableError> {
-    let path = place.join("version");
+pub(super) fn check(engine_folder: &Path) -> Result<(), TableError> {
+    let path = engine_folder.join("version");
     if !path.try_exists().map_err(at(&path))? {
         return Err(damaged_file(&path, "the file is missing"));
     }

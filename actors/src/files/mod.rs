@@ -13,6 +13,10 @@
 //! the sweep, the bucket and backups all go by one id. Thumbnails and profile pictures are small, and stay in the
 //! store.
 //!
+//! A data node finds a missing copy within minutes. It finds a damaged one at a download, at `lockstep verify`, or in
+//! its daily check, which reads up to 4 MiB a second. A deleted file frees its space within seconds, or within 5
+//! minutes on a machine that is busy or has many files. A running backup delays this.
+//!
 //! Reading order: [`folder`] (drafts and copies), [`sweep`] (deleting), [`requests`] (what other processes ask).
 //!
 //! Not here: the transfer, which needs sockets (`lockstep_peer::files`).

@@ -19,11 +19,12 @@ pub enum Outcome {
     LockTimeout,
 }
 
-/// A full queue is refused at once, so a later `Overloaded` comes from a lock. The answer itself does not tell.
+/// A full queue is refused at once, so a later `Overloaded` comes from a lock. The response does not distinguish the
+/// two.
 const LOCK_WAIT_MIN: Duration = Duration::from_millis(250);
 
 impl Outcome {
-    /// Tells a lock timeout from a full queue, by the duration of the try.
+    /// Distinguishes a lock timeout from a full queue by the duration of the attempt.
     pub fn after(self, took: Duration) -> Self {
         let is_overloaded = matches!(self, Self::Answered(Answer::Failed(OperationError::Overloaded)));
         if is_overloaded && took >= LOCK_WAIT_MIN { Self::LockTimeout } else { self }

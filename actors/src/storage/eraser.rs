@@ -11,7 +11,12 @@
 //! 4. Write up to 64 MB of padding until the engine begins a new journal, because it has no function for that.
 //! 5. Flush all memtables until the engine has deleted the older journals, and compact the other keyspaces.
 //!
-//! The node then records the last request that it had applied before the first step. A crash only repeats the pass.
+//! The node then records the last request that it had applied before the first step. A crash only repeats the pass. A
+//! failed pass shows in the metric `lockstep_erase_fails`, and is retried after 10 minutes. A node that was absent
+//! during a pass copies the whole database when it returns, because the log was truncated, but it keeps its files.
+//!
+//! An upload that was never posted counts as deleted after 30 minutes if it is incomplete, and otherwise after a day.
+//! The names of the reactions to a deleted message stay as long as their events, which is a day.
 
 use super::StorageHandle;
 use crate::engine::erasing::JOURNAL_BYTES;
@@ -41,7 +46,7 @@ const RETRY: Duration = Duration::from_secs(600);
 const POLL: Duration = Duration::from_millis(200);
 /// Lets writes pass between two steps on the storage thread.
 const STEP_PAUSE: Duration = Duration::from_millis(5);
-/// The room that a pass leaves to the writes.
+/// The space that a pass leaves to the writes.
 const MARGIN_BYTES: u64 = 32 << 20;
 /// The reasons for which a pass may wait.
 const READERS: &str = "the end of a backup or a join";
@@ -51,7 +56,7 @@ const TABLES: &str = "the engine to write its tables";
 enum PassError {
     #[error("the node stops")]
     Stopped,
-    #[error("the disk has too little room to write the data anew; free some space")]
+    #[error("the disk has too little space to rewrite the data; free some disk space")]
     NoSpace,
     #[error("it has waited too long for {0}")]
     Waited(&'static str),
@@ -179,7 +184,7 @@ impl Pass<'_> {
         })
     }
 
-    /// The steps that need little room come first, because they may free some.
+    /// The steps that need little space come first, because they may free some.
     fn run(&self, start: &Start) -> Result<(), PassError> {
         self.pause(REQUESTED_GRACE)?;
         // One step's failure must not keep the data of the others.
@@ -207,7 +212,7 @@ impl Pass<'_> {
                 return Err(PassError::NoSpace);
             }
             let former = compaction.run()?;
-            // The next keyspace may need the room of these tables.
+            // The next keyspace may need the space of these tables.
             self.write_out_until(READERS, || compaction.has_removed(&former))?;
         }
         Ok(())

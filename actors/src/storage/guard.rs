@@ -24,7 +24,7 @@ pub const WITNESS_RESERVE_BYTES: u64 = 8 << 20;
 const START_BYTES: u64 = 96 << 20;
 
 impl Disk {
-    /// The spare bytes below which a level begins. A small disk gets shares of its size.
+    /// The spare bytes below which a level begins. A small disk gets fractions of its size.
     fn margin_bytes(self, disk_level: DiskLevel) -> u64 {
         match disk_level {
             DiskLevel::Enough => u64::MAX,

@@ -1,4 +1,4 @@
-//! Events tell clients about the changes that a log entry made.
+//! Events notify clients of the changes that a log entry made.
 //!
 //! A stored event names the change and holds no text. Its [`Subject`] is read on sending. So the record stays
 //! small, and a client never sees a text that was deleted meanwhile.
@@ -147,7 +147,7 @@ impl Subject {
     /// earlier events. The time of a later edit or deletion stays visible.
     ///
     /// Current members get a new text with the event of the edit. Stars, reactions and the reply count are always
-    /// hidden, because the subject does not tell their state at the time of the event.
+    /// hidden, because the subject does not reveal their state at the time of the event.
     #[must_use]
     pub fn as_of(mut self, event: &Event) -> Self {
         let hides_text = self.hides_text(event);

@@ -7,7 +7,7 @@
 //! - [`ops::Action::validate`] to validate an operation before it is logged, and to find the channel to lock.
 //! - [`Applier`] to apply the operations of one log entry. It reads only the table and the operations.
 //! - [`query`] to answer a read.
-//! - [`events`] to tell clients about an applied entry.
+//! - [`events`] to notify clients of an applied entry.
 //! - [`recall`](recall()) to answer a repeated request.
 //!
 //! # Layers

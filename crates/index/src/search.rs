@@ -44,18 +44,20 @@ struct Cursor {
 impl Search<'_> {
     pub fn run(&mut self, segments: &[PlacedSegment]) -> Result<()> {
         let latest = self.before.posted_at.0;
-        let first_turn = |(place, segment): (usize, &PlacedSegment)| {
+        let first_candidate = |(segment_index, segment): (usize, &PlacedSegment)| {
             let times = &segment.summary.times;
-            (*times.start() <= latest).then(|| (latest.min(*times.end()), place))
+            (*times.start() <= latest).then(|| (latest.min(*times.end()), segment_index))
         };
-        let mut turns = BinaryHeap::from_iter(segments.iter().enumerate().filter_map(first_turn));
+        let mut candidates = BinaryHeap::from_iter(segments.iter().enumerate().filter_map(first_candidate));
         let mut cursors = Vec::from_iter(segments.iter().map(|_| None::<Cursor>));
         let mut steps = 0;
         let mut read_bytes = 0;
-        while let Some((posted_at, place)) = turns.pop().filter(|(posted_at, _)| !self.is_too_early(*posted_at)) {
-            let segment = &segments[place];
-            let must_read = cursors[place].is_none() && segment.in_memory().is_none();
-            let has_walked_enough = cursors[place].is_none() && self.walked_left == 0;
+        while let Some((posted_at, segment_index)) =
+            candidates.pop().filter(|(posted_at, _)| !self.is_too_early(*posted_at))
+        {
+            let segment = &segments[segment_index];
+            let must_read = cursors[segment_index].is_none() && segment.in_memory().is_none();
+            let has_walked_enough = cursors[segment_index].is_none() && self.walked_left == 0;
             let is_spent = steps > STEPS_MAX || has_walked_enough || (must_read && read_bytes > self.read_bytes_max);
             let passed = Rank::first_at(Timestamp(posted_at.saturating_add(1)));
             if is_spent && passed < self.before {
@@ -64,13 +66,13 @@ impl Search<'_> {
             }
             read_bytes += if must_read { segment.summary.bytes } else { 0 };
             steps += STEPS_PER_TURN;
-            let cursor = match cursors[place].take() {
+            let cursor = match cursors[segment_index].take() {
                 Some(cursor) => Some(self.examine(cursor)),
                 None => self.open(segment)?,
             };
             if let Some(posted_at) = cursor.as_ref().and_then(|cursor| cursor.columns.time_of(cursor.next)) {
-                turns.push((posted_at, place));
-                cursors[place] = cursor;
+                candidates.push((posted_at, segment_index));
+                cursors[segment_index] = cursor;
             }
         }
         Ok(())

@@ -48,13 +48,13 @@ impl Union {
     /// The first message from `target` on.
     pub fn seek(&mut self, target: DocId) -> DocId {
         while let Some(mut lowest) = self.next.peek_mut() {
-            let Reverse((doc, place)) = *lowest;
+            let Reverse((doc, list_index)) = *lowest;
             if doc >= target {
                 return doc;
             }
             let next =
-                self.lists.get_mut(place).map_or_else(|| first_bit(&self.bits, target), |list| list.seek(target));
-            *lowest = Reverse((next, place));
+                self.lists.get_mut(list_index).map_or_else(|| first_bit(&self.bits, target), |list| list.seek(target));
+            *lowest = Reverse((next, list_index));
         }
         TERMINATED
     }

@@ -17,7 +17,7 @@ const UNUSED_INTERVAL: Duration = Duration::from_secs(10);
 /// More messages a second are a burst. The index then leaves the processors to the writes, for `BURST_MAX` at most.
 const BURST_RATE: u128 = 2_000;
 const BURST_MAX: Duration = Duration::from_secs(120);
-/// More than the largest merge needs. The index must not take the last room from the log.
+/// More than the largest merge needs. The index must not take the last free space from the log.
 const RESERVE_MIB: u64 = 1_024;
 /// One page of a search scans this many messages with time to spare.
 const LAG_MESSAGES_MAX: usize = SCANNED_MAX / 5;
@@ -25,7 +25,7 @@ const SEARCH_WAITS: u32 = 50;
 /// The pause after an error doubles up to this time.
 const RETRY_MAX: Duration = Duration::from_secs(600);
 
-/// The bytes of all dictionaries and columns, by their place.
+/// The bytes of all dictionaries and columns, by their location.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct IndexSize {
     pub memory_bytes: u64,
@@ -82,7 +82,7 @@ pub struct IndexUpdater {
 }
 
 impl IndexUpdater {
-    /// `owner` tells this data directory from all others. `memory_bytes` is the budget of `memory.rs`.
+    /// `owner` distinguishes this data directory from all others. `memory_bytes` is the budget of `memory.rs`.
     pub fn new(data_directory: &Path, owner: String, memory_bytes: u64, published: Arc<Published>) -> Self {
         let folder = data_directory.join(FOLDER);
         Self {

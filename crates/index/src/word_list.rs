@@ -32,9 +32,9 @@ impl WordList {
 
     /// The words that may hold one of the parts.
     pub fn with_any(&self, parts: &[&str]) -> BTreeSet<&[u8]> {
-        let word_at = |place| {
-            let (before, after) = self.words.split_at(place);
-            &self.words[memrchr(END, before).map_or(0, |end| end + 1)..place + memchr(END, after).unwrap_or(0)]
+        let word_at = |offset| {
+            let (before, after) = self.words.split_at(offset);
+            &self.words[memrchr(END, before).map_or(0, |end| end + 1)..offset + memchr(END, after).unwrap_or(0)]
         };
         let found = parts.iter().flat_map(|part| memmem::find_iter(&self.words, part)).map(word_at);
         found.chain(self.cut_words.split(|byte| *byte == END).filter(|word| !word.is_empty())).collect()

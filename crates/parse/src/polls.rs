@@ -18,7 +18,7 @@ pub struct NewPollJson {
     options: Vec<String>,
     /// Whether a vote may name several options.
     multiple: Option<bool>,
-    /// Whether the voters stay hidden. It needs a closed cluster.
+    /// Whether the voters stay hidden. It needs a cluster with accounts.
     anonymous: Option<bool>,
     /// A time in RFC 3339, at most 366 days ahead. Without it, the poll stays open until somebody closes it.
     closes_at: Option<String>,

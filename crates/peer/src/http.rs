@@ -297,19 +297,19 @@ impl Refusals {
     /// Like `log`, for [`RequestFailed::Tls`].
     pub fn log_tls(&self, peer: &Address, reason: &str) {
         // The reason may contain the current time, so it cannot tell whether the line is new.
-        if self.is_news(peer, "TLS", Instant::now()) {
+        if self.should_log(peer, "TLS", Instant::now()) {
             log::warn!("{peer} cannot be reached with TLS: {reason}");
         }
     }
 
     /// Like `log`, for any sentence about the peer.
     pub fn warn(&self, peer: &Address, predicate: &str) {
-        if self.is_news(peer, predicate, Instant::now()) {
+        if self.should_log(peer, predicate, Instant::now()) {
             log::warn!("{peer} {predicate}");
         }
     }
 
-    fn is_news(&self, peer: &Address, reason: &str, now: Instant) -> bool {
+    fn should_log(&self, peer: &Address, reason: &str, now: Instant) -> bool {
         let mut logged = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         logged.retain(|_, at| now.duration_since(*at) < REFUSAL_QUIET);
         let key = (peer.clone(), reason.to_owned());
@@ -331,10 +331,10 @@ mod tests {
     fn a_refusal_is_logged_once_in_a_while() {
         let (refusals, now) = (Refusals::default(), Instant::now());
         let peer = Address::new("127.0.0.1:1");
-        assert!(refusals.is_news(&peer, "401", now));
-        assert!(!refusals.is_news(&peer, "401", now + Duration::from_secs(59)));
-        assert!(refusals.is_news(&peer, "409", now));
-        assert!(refusals.is_news(&peer, "401", now + Duration::from_secs(61)));
+        assert!(refusals.should_log(&peer, "401", now));
+        assert!(!refusals.should_log(&peer, "401", now + Duration::from_secs(59)));
+        assert!(refusals.should_log(&peer, "409", now));
+        assert!(refusals.should_log(&peer, "401", now + Duration::from_secs(61)));
     }
 
     #[actix_rt::test]

@@ -38,7 +38,7 @@ const GRACE: Duration = Duration::from_secs(1);
 /// The file in the data directory with the time of the last backup, in microseconds since 1970.
 const BACKUP_FILE: &str = "LAST_BACKUP";
 
-/// A fact that an operator's command tells the data nodes.
+/// A fact that an operator's command reports to the data nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Notice {
     /// A backup of this moment is whole and on its disk.

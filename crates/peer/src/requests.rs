@@ -222,19 +222,19 @@ impl RequestClient {
         Self { certificates, ..self }
     }
 
-    /// Tells the nodes the URL that leads to this gateway's machine alone.
+    /// Reports to the nodes the URL that leads to this gateway's machine alone.
     #[must_use]
     pub fn with_machine_url(self, machine_url: Option<String>) -> Self {
         Self { machine_url, ..self }
     }
 
-    /// Tells the data nodes this number of connected people, with each probe.
+    /// Reports this number of connected people to the data nodes, with each probe.
     #[must_use]
     pub fn with_people(self, people: Arc<AtomicU32>) -> Self {
         Self { people: Some(people), ..self }
     }
 
-    /// Tells the data nodes whether other machines may reach this gateway, which serves them only with accounts.
+    /// Reports to the data nodes whether other machines may reach this gateway, which serves them only with accounts.
     #[must_use]
     pub fn needing_accounts(self, needs_accounts: bool) -> Self {
         Self { needs_accounts, ..self }
@@ -337,7 +337,7 @@ impl RequestClient {
         self.ask_within(COPY_TIMEOUT, of, &format!("copy?ticket={ticket}&from={from}"), decode)
     }
 
-    /// Tells a data node a fact for its record.
+    /// Reports a fact for a data node to record.
     pub async fn notify(&self, to: &Address, notice: &Notice) -> Result<(), RequestFailed> {
         let body = Bytes::from(serde_json::to_vec(notice).unwrap_or_default());
         peer_http::post(&self.shared.background_client, &peer_http::url(to, "upkeep"), body, ASK_TIMEOUT)

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use tokio::sync::watch;
 
 const BYTES_MAX: usize = 4 << 20;
-/// An older signal would tell of the past.
+/// An older signal would be out of date.
 const AGE_MAX: Duration = Duration::from_secs(5);
 
 #[derive(Default)]

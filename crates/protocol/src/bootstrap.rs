@@ -339,8 +339,8 @@ mod tests {
     const NONE: [&str; 0] = [];
     const ALL: [u32; 3] = [1, 2, 3];
 
-    fn founds(told: &[String]) -> bool {
-        told.iter().any(|line| line.starts_with("learnt"))
+    fn founds(reported: &[String]) -> bool {
+        reported.iter().any(|line| line.starts_with("learnt"))
     }
 
     #[test]
@@ -350,12 +350,12 @@ mod tests {
         let asked = lines(bootstrap.tick(at(0)));
         let waits = "no cluster yet: waiting for an answer from n1, n2";
         assert_eq!(asked, ["hello n1 n1, n2, n3", "hello n2 n1, n2, n3", waits]);
-        let told = answers(&mut bootstrap, 5, node(1, 1), &ALL, None);
-        assert_eq!(told, ["no cluster yet: waiting for an answer from n2"]);
+        let reported = answers(&mut bootstrap, 5, node(1, 1), &ALL, None);
+        assert_eq!(reported, ["no cluster yet: waiting for an answer from n2"]);
         assert_eq!(waits_for(&bootstrap), "an answer from n2");
-        let told = answers(&mut bootstrap, 6, node(2, 2), &ALL, None);
-        assert!(told[0].starts_with("founded cluster "), "{told:?}");
-        assert_eq!(told[1..], ["learnt 1 3 [3] 0 node 3 founded the cluster"]);
+        let reported = answers(&mut bootstrap, 6, node(2, 2), &ALL, None);
+        assert!(reported[0].starts_with("founded cluster "), "{reported:?}");
+        assert_eq!(reported[1..], ["learnt 1 3 [3] 0 node 3 founded the cluster"]);
         assert_eq!((bootstrap.deadline(), waits_for(&bootstrap).as_str()), (None, ""));
         assert_eq!(answers(&mut bootstrap, 7, node(2, 2), &ALL, None), NONE, "once");
         let hello = Input::Peer(node(1, 1), PeerMessage::Hello { round: 1, seeds: seeds(&ALL) });
@@ -384,8 +384,8 @@ mod tests {
         let mut bootstrap = bootstrap(&node(2, 2), &[1, 2, 3]);
         drop(bootstrap.tick(at(0)));
         answers(&mut bootstrap, 1, node(1, 1), &ALL, None);
-        let told = answers(&mut bootstrap, 1, node(3, 3), &ALL, None);
-        assert_eq!(told, ["no cluster yet: waiting for node 3, which has the highest id, to found the cluster"]);
+        let reported = answers(&mut bootstrap, 1, node(3, 3), &ALL, None);
+        assert_eq!(reported, ["no cluster yet: waiting for node 3, which has the highest id, to found the cluster"]);
         assert_eq!(lines(bootstrap.tick(at(500))), ["hello n1 n1, n2, n3", "hello n3 n1, n2, n3"], "said once");
         assert_eq!(lines(bootstrap.tick(at(501))), NONE, "too early");
     }
@@ -395,8 +395,8 @@ mod tests {
         let mut bootstrap = bootstrap(&node(3, 3), &ALL);
         drop(bootstrap.tick(at(0)));
         answers(&mut bootstrap, 1, node(2, 2), &ALL, Some(view(7)));
-        let told = answers(&mut bootstrap, 1, node(1, 1), &ALL, None);
-        assert!(!founds(&told));
+        let reported = answers(&mut bootstrap, 1, node(1, 1), &ALL, None);
+        assert!(!founds(&reported));
         assert_eq!(waits_for(&bootstrap), "n2 belongs to a cluster, whose view is on its way");
         drop(bootstrap.step(at(2), Input::Note(Note::ViewChanged { view: Arc::new(view(7)) })));
         assert_eq!((bootstrap.deadline(), waits_for(&bootstrap).as_str()), (None, ""));
@@ -409,8 +409,8 @@ mod tests {
         answers(&mut bootstrap, 1, node(1, 1), &ALL, None);
         drop(bootstrap.tick(at(1_000)));
         drop(bootstrap.tick(at(2_000)));
-        let told = answers(&mut bootstrap, 2_001, node(2, 2), &ALL, None);
-        assert!(!founds(&told));
+        let reported = answers(&mut bootstrap, 2_001, node(2, 2), &ALL, None);
+        assert!(!founds(&reported));
         assert_eq!(waits_for(&bootstrap), "an answer from n1");
         assert!(founds(&answers(&mut bootstrap, 2_002, node(1, 1), &ALL, None)));
     }
@@ -420,9 +420,9 @@ mod tests {
         let mut bootstrap = bootstrap(&node(3, 3), &ALL);
         drop(bootstrap.tick(at(0)));
         answers(&mut bootstrap, 1, node(1, 1), &ALL, None);
-        let told = answers(&mut bootstrap, 1, node(3, 2), &ALL, None);
+        let reported = answers(&mut bootstrap, 1, node(3, 2), &ALL, None);
         let twins = "n3 and n2 both say that they are node 3: give each data node its own id";
-        assert_eq!(told, [format!("no cluster yet: {twins}")]);
+        assert_eq!(reported, [format!("no cluster yet: {twins}")]);
         assert_eq!(waits_for(&bootstrap), twins);
         let mut other = self::bootstrap(&node(3, 3), &ALL);
         drop(other.tick(at(0)));
@@ -435,9 +435,9 @@ mod tests {
         let mut bootstrap = bootstrap(&node(3, 3), &ALL);
         drop(bootstrap.tick(at(0)));
         answers(&mut bootstrap, 1, node(1, 1), &ALL, None);
-        let told = answers(&mut bootstrap, 1, node(2, 2), &[1, 2], None);
+        let reported = answers(&mut bootstrap, 1, node(2, 2), &[1, 2], None);
         let reason = "n2 was told other seeds (n1, n2) than this node (n1, n2, n3): they must be the same";
-        assert_eq!(told, [format!("no cluster yet: {reason}")]);
+        assert_eq!(reported, [format!("no cluster yet: {reason}")]);
         assert!(founds(&answers(&mut bootstrap, 2, node(2, 2), &ALL, None)), "mended");
     }
 
@@ -462,8 +462,8 @@ mod tests {
         assert_eq!(lines(bootstrap.step(at(2), hello)), ["answer n1 n1, n2 None"]);
         let mut lost = self::bootstrap(&node(3, 3), &[2, 3]);
         drop(lost.tick(at(0)));
-        let told = answers(&mut lost, 1, Peer { address: Address::new("n2"), ..witness() }, &[2, 3], None);
-        assert_eq!(told, ["no cluster yet: the seed n2 is witness gateway-1, and seeds must be data nodes"]);
+        let reported = answers(&mut lost, 1, Peer { address: Address::new("n2"), ..witness() }, &[2, 3], None);
+        assert_eq!(reported, ["no cluster yet: the seed n2 is witness gateway-1, and seeds must be data nodes"]);
     }
 
     #[test]

@@ -1,6 +1,7 @@
 //! The free space on the disks of the replicas, and the writes that it still allows.
 //!
-//! Not here: measuring a disk (`storage/guard.rs` in the crate `actors`), and telling the primary (`coordinator/disk_level.rs`).
+//! Not here: measuring a disk (`storage/guard.rs` in the crate `actors`), and notifying the primary
+//! (`coordinator/disk_level.rs`).
 
 use lockstep_chat::{Growth, Refusal};
 use serde::{Deserialize, Serialize};

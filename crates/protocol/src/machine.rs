@@ -95,7 +95,7 @@ pub(crate) fn misrouted(input: &Input) -> ! {
 pub enum Effect {
     /// Send a peer message, which may be lost. A message to this node's own address is delivered locally.
     Send { to: Address, message: PeerMessage },
-    /// Tell the machines of this node that [`crate::route`] names.
+    /// Notify the machines of this node that [`crate::route`] names.
     Tell(Note),
     /// Ask the storage, which serves in order.
     Storage(StorageRequest),
@@ -149,7 +149,7 @@ pub enum Note {
     AddWitness { view: ViewNumber, peer: Peer },
     /// A stopping process (SIGTERM) to coordinator: hand over to the highest other replica, and leave.
     /// Only the fuzzer sets `to`. This node then stays in the view. A primary that does not serve ignores the note, and
-    /// a secondary only tells the primary.
+    /// a secondary only notifies the primary.
     HandOver { to: Option<NodeId> },
     /// Coordinator to campaign, when nothing is in flight: make `to` the next primary. With `leaves`, the view
     /// omits this node, so that no vote of it is awaited. Writes are stopped from `since` on.

@@ -106,14 +106,16 @@ pub enum OperationError {
     #[error("message {id} was starred by {STARS_MAX} users, and no other can star it")]
     TooManyStars { id: Timestamp },
     /// the operation or query needs a newer cluster version. It never took effect.
-    #[error("this call needs a newer cluster version: finish the upgrade with `lockstep upgrade`")]
+    #[error("this request needs a newer cluster version: finish the upgrade with `lockstep upgrade`")]
     UpgradeUnfinished,
     /// The store forbids the request. The reasons that the first release knows have variants of their own.
     /// This `Refusal` comes from `lockstep_chat`. It is unrelated to `message::Refusal`, a replica's no vote.
     #[error("{0}")]
     Refused(Refusal),
     /// The read or the validation panicked, and a `PanicBoundary` caught it. As with `Overloaded`, this try had no effect.
-    #[error("a bug in Lockstep has ended this request; the admins are told, and the log of the primary has the cause")]
+    #[error(
+        "a bug in Lockstep made this request fail; the admins are notified, and the log of the primary has the cause"
+    )]
     Panicked,
 }
 

@@ -266,11 +266,15 @@ mod tests {
                 "no more data node may fail: node 3 is needed; without w1 or w2 there is no quorum",
             ),
         ];
-        for (replicas, witnesses, copies_min, nodes, gateways, told) in table {
+        for (replicas, witnesses, copies_min, nodes, gateways, expected_text) in table {
             let view = view(1, 3, replicas, *witnesses);
             let answers = nodes.iter().map(|n| node(*n).voter).chain(gateways.iter().map(|n| witness(*n).voter));
             let outlook = FaultTolerance::new(&view, &answers.collect(), *copies_min);
-            assert_eq!(outlook.text(), *told, "{replicas:?} and {witnesses}, {nodes:?} and {gateways:?} answer");
+            assert_eq!(
+                outlook.text(),
+                *expected_text,
+                "{replicas:?} and {witnesses}, {nodes:?} and {gateways:?} answer"
+            );
         }
     }
 

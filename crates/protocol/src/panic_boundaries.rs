@@ -79,11 +79,11 @@ pub fn raise(planter: Planter) {
 
 /// A place at which a test can plant a panic. Only a debug build has it.
 #[inline]
-pub fn plant(place: &str, subject: &dyn Debug) {
+pub fn plant(site: &str, subject: &dyn Debug) {
     if cfg!(debug_assertions)
         && let Some(planter) = RAISED.get()
     {
-        planter(place, subject);
+        planter(site, subject);
     }
 }
 

@@ -181,8 +181,8 @@ impl Reads {
 
     /// Asks the voters that have not answered this round. The local replica gets a message too, because only it knows
     /// what it has accepted.
-    fn ask(&mut self, now: Now, place: usize, out: &mut Effects) {
-        let (Some(view), Some(round)) = (&self.view, self.rounds.get_mut(place)) else { return };
+    fn ask(&mut self, now: Now, round_index: usize, out: &mut Effects) {
+        let (Some(view), Some(round)) = (&self.view, self.rounds.get_mut(round_index)) else { return };
         round.resend_at = now.elapsed.plus(self.setup.timing.resend_ms);
         let me = &self.setup.me;
         let is_asked = |peer: &Peer| {
@@ -197,8 +197,8 @@ impl Reads {
 
     fn on_confirmed(&mut self, now: Now, from: &Peer, number: u64, no: Option<Refusal>, out: &mut Effects) {
         let Some(view) = self.serving_view().filter(|view| view.lists(from)).cloned() else { return };
-        let Some(place) = self.rounds.iter().position(|round| round.number == number) else { return };
-        let round = &mut self.rounds[place];
+        let Some(round_index) = self.rounds.iter().position(|round| round.number == number) else { return };
+        let round = &mut self.rounds[round_index];
         round.answered.insert(from.voter.clone());
         let are_others_needed = no.is_some() && round.asked.take().is_some();
         // After `StaleView`, the later view arrives in a separate message.
@@ -210,9 +210,9 @@ impl Reads {
             self.on_half_decided(now, view.number, &from.voter, out);
         }
         if is_confirmed {
-            self.finish_round(now, &view, place, out);
+            self.finish_round(now, &view, round_index, out);
         } else if are_others_needed {
-            self.ask(now, place, out);
+            self.ask(now, round_index, out);
         }
     }
 
@@ -225,8 +225,8 @@ impl Reads {
         out.notify(Note::ChangeView { view, reasons: vec![Reason::Unfinished { voter: voter.clone() }] });
     }
 
-    fn finish_round(&mut self, now: Now, view: &View, place: usize, out: &mut Effects) {
-        let round = self.rounds.remove(place);
+    fn finish_round(&mut self, now: Now, view: &View, round_index: usize, out: &mut Effects) {
+        let round = self.rounds.remove(round_index);
         assert!(round.yes.contains(&self.setup.me.voter), "the primary has confirmed its own view too (S2)");
         assert!(view.is_quorum(&round.yes), "a quorum confirms a read (S2)");
         // the witness of a machine that is set aside may be quick now, and freeze in the next round.
@@ -337,10 +337,10 @@ impl Machine for Reads {
 
     fn on_deadline(&mut self, now: Now, out: &mut Effects) {
         self.give_up_late(now, out);
-        for place in 0..self.rounds.len() {
-            if self.rounds[place].resend_at <= now.elapsed {
-                self.rounds[place].asked = None; // Some voters are late, so ask all.
-                self.ask(now, place, out);
+        for round_index in 0..self.rounds.len() {
+            if self.rounds[round_index].resend_at <= now.elapsed {
+                self.rounds[round_index].asked = None; // Some voters are late, so ask all.
+                self.ask(now, round_index, out);
             }
         }
         self.begin_round(now, out);

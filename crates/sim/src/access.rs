@@ -62,11 +62,11 @@ impl Access {
     /// Adds or removes a member. Returns false if nothing changes.
     pub fn set_member(&mut self, channel: &ChannelName, user: &UserName, at: Index, is: bool) -> bool {
         let changes = self.members.entry((channel.clone(), user.clone())).or_default();
-        let is_news = holds(Some(changes), at) != is;
-        if is_news {
+        let is_update = holds(Some(changes), at) != is;
+        if is_update {
             changes.push((at, is));
         }
-        is_news
+        is_update
     }
 
     /// The channels of which the user was a member after this entry, by name.

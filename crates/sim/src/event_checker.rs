@@ -169,9 +169,9 @@ impl Checker {
     /// Checks a gateway's decision to show or hide an event. The gateway read the user's conversations at `as_of`.
     pub(super) fn shown_event(&self, user: &UserName, as_of: Index, item: &FeedEvent, is_shown: bool) -> Checked {
         let change = &item.event.change;
-        let is_news = item.id.index > as_of;
-        let until = if is_news { item.id.sort_key() } else { (as_of, u32::MAX) };
-        let is_removed = is_news && matches!(change, Change::MemberRemoved { member, .. } if member == user);
+        let is_new = item.id.index > as_of;
+        let until = if is_new { item.id.sort_key() } else { (as_of, u32::MAX) };
+        let is_removed = is_new && matches!(change, Change::MemberRemoved { member, .. } if member == user);
         let channel = change.channel();
         let is_foreign = matches!(change, Change::ConversationRead { reader: one, .. } | Change::ConversationClosed { by: one, .. } | Change::InboxChanged { user: one } if one != user);
         let is_readable = !channel.is_generated() || is_removed || self.events.is_member(channel, user, until);

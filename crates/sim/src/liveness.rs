@@ -103,7 +103,7 @@ impl World {
     /// The views in which `nodes` must be a quorum: the latest one that they know, all later ones, and proposals that
     /// may be decided.
     ///
-    /// A node may decide a view and die before it tells anybody. Its vote is then missing in the previous view.
+    /// A node may decide a view and die before it notifies anybody. Its vote is then missing in the previous view.
     fn views_in_doubt(&self, nodes: &BTreeSet<usize>) -> Vec<View> {
         let Some(last) = self.checker.views.last().map(|view| view.number) else { return Vec::new() };
         let known = nodes.iter().map(|index| self.nodes[*index].mirror.view()).max().unwrap_or_default();

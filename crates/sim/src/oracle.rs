@@ -627,10 +627,10 @@ impl Oracle {
         if posted.removed.is_some() || !self.access.sees(&posted.message.channel, user, index) {
             return Some(Outcome::Aborted);
         }
-        let (is_news, channel) = (posted.is_starred_by(user, index) != starred, posted.message.channel.clone());
+        let (is_update, channel) = (posted.is_starred_by(user, index) != starred, posted.message.channel.clone());
         let change =
             if starred { Change::MessageStarred { channel, id } } else { Change::MessageUnstarred { channel, id } };
-        self.change = is_news.then_some(change);
+        self.change = is_update.then_some(change);
         posted.stars.entry(user.clone()).or_default().push((index, starred));
         Some(posted.outcome(index))
     }

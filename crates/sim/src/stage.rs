@@ -210,7 +210,7 @@ impl Stage {
         self.settle(node)
     }
 
-    /// Tells `node` that its connection to `target` was refused or reset.
+    /// Notifies `node` that its connection to `target` was refused or reset.
     pub fn refuse(&mut self, node: usize, target: usize) -> Checked {
         let address = self.nodes[target].me.address.clone();
         self.hear(node, route::unreachable(&address))

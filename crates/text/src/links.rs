@@ -31,7 +31,7 @@ fn address(text: &str) -> &str {
     text
 }
 
-/// The bare address at the beginning of a text. `is_open` tells which signs of emphasis wait for their closing sign.
+/// The bare address at the beginning of a text. `is_open` says which signs of emphasis wait for their closing sign.
 pub fn bare_link(before: char, text: &str, is_open: impl Fn(char) -> bool) -> Option<&str> {
     let rest = behind_any(text, &SCHEMES[..2])?;
     if is_of_word(before) {

@@ -46,8 +46,8 @@ fn section_9_a_write_that_waits_for_a_failed_worker_is_told() {
         std::thread::yield_now();
     }
     drop(worker_waits);
-    let told = failed.recv_timeout(TIMEOUT);
-    assert!(matches!(&told, Ok(TableError::Engine(reason)) if reason.contains("log line")), "{told:?}");
+    let reported = failed.recv_timeout(TIMEOUT);
+    assert!(matches!(&reported, Ok(TableError::Engine(reason)) if reason.contains("log line")), "{reported:?}");
 }
 
 /// Damages one table and provokes a merge. Returns the reported error and the table's path.
@@ -66,8 +66,8 @@ fn merge_with(change: impl Fn(&Path)) -> (TableError, String) {
     change(&changed);
     // A write may notice the failed merge first.
     while write_table(0).is_ok() {}
-    let told = failed.recv_timeout(TIMEOUT).expect("the merge fails");
-    (told, changed.display().to_string())
+    let reported = failed.recv_timeout(TIMEOUT).expect("the merge fails");
+    (reported, changed.display().to_string())
 }
 
 /// The engine hides the error of its worker. If damage looked like a failing disk, the node would restart forever.
@@ -77,9 +77,12 @@ fn section_9_damage_that_a_merge_meets_is_damage() {
     let cut = |table: &Path| cut_to(table, 500);
     let rot = |table: &Path| flip(table, 200, 3);
     for change in [&empty as &dyn Fn(&Path), &cut, &rot] {
-        let (told, changed) = merge_with(change);
-        assert!(matches!(&told, TableError::Damaged { place, .. } if *place == changed), "{told:?}, and not {changed}");
-        assert!(!told.remedy().is_empty());
+        let (reported, changed) = merge_with(change);
+        assert!(
+            matches!(&reported, TableError::Damaged { place, .. } if *place == changed),
+            "{reported:?}, and not {changed}"
+        );
+        assert!(!reported.remedy().is_empty());
     }
 }
 

@@ -130,7 +130,7 @@ pub(crate) fn find_active(store: &Overlay<'_>, user: &UserName) -> Result<Option
     Ok(find(store, user)?.filter(|account| !account.is_disabled))
 }
 
-/// People and groups share one set of handles, because a mention names either.
+/// People and groups share one namespace, because a mention names either.
 pub(crate) fn is_taken(store: &Overlay<'_>, handle: &UserName) -> Result<bool> {
     Ok(store.has(&keys::account(handle))? || store.has(&keys::group_handle(handle))?)
 }

@@ -1,4 +1,4 @@
-//! The account under which the program tells admins of problems. `access` lets nobody else use it.
+//! The account under which the program notifies admins of problems. `access` lets nobody else use it.
 
 use crate::accounts::attributes::{self, AccountAttribute, AccountKind};
 use crate::accounts::{self, Record};

@@ -30,7 +30,7 @@ pub struct AnswerAlerts {
 pub struct AlertsAnswer {
     pub alerts: Vec<AlertId>,
     pub kind: AnswerKind,
-    /// The last operation whose effect the caller was shown. `None` covers all news.
+    /// The last operation whose effect the caller was shown. `None` covers all updates.
     pub seen: Option<Timestamp>,
     pub way: RingWay,
     /// The caller's device that has rung. It counts as tested from now on.
@@ -45,7 +45,7 @@ pub enum AnswerKind {
         seconds: u32,
         now: Timestamp,
     },
-    /// An alert with later news stays open.
+    /// An alert with a later update stays open.
     Resolve,
 }
 

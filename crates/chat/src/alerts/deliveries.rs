@@ -74,7 +74,7 @@ fn have_all_refused(store: &Overlay<'_>, alert: &Alert, awaited: AwaitedRing) ->
 }
 
 impl RingDelivery {
-    /// Returns the device's former ring, or `None` if this delivery tells nothing new.
+    /// Returns the device's former ring, or `None` if this delivery has no new information.
     fn store(&self, store: &mut Overlay<'_>) -> Result<Option<Timestamp>> {
         let devices = on_call::pager(store, &self.user)?.devices;
         let has_webhook = on_call::settings(store)?.has_counting_webhook();

@@ -1,6 +1,6 @@
-//! Applies a request about a group of members to its alert: it opens it, brings news, or ends it.
+//! Applies a request about a group of members to its alert: it opens it, updates it, or ends it.
 //!
-//! Not here: what counts as news or as an end (`members.rs`), and which firings wait (`held.rs`).
+//! Not here: what counts as an update or as an end (`members.rs`), and which firings wait (`held.rs`).
 
 use super::held::Group;
 use super::members::{Members, NewFirings};
@@ -104,7 +104,7 @@ impl<'s> Incident<'s> {
             return self.fire(context, &roster, Firing { text, card }).map(drop);
         }
 
-        let news = self.news_of(&roster);
+        let news = self.update_of(&roster);
         self.save(context, Some(&roster), news)
     }
 
@@ -118,7 +118,7 @@ impl<'s> Incident<'s> {
         if let Some(alert) = &mut self.alert {
             alert.card = card;
         }
-        let news = self.news_of(roster);
+        let news = self.update_of(roster);
         self.save(context, Some(roster), news)
     }
 
@@ -152,13 +152,13 @@ impl<'s> Incident<'s> {
         timeline::add(context, alert, Happening::Recovered { members, count })
     }
 
-    fn news_of(&mut self, roster: &Roster) -> NewFirings {
+    fn update_of(&mut self, roster: &Roster) -> NewFirings {
         let rings_only_high = self.source.rings_only_high;
         self.members.fire(roster, self.ended, &|severity| !(rings_only_high && severity.is_some_and(Severity::is_low)))
     }
 
     fn fire<'e>(mut self, context: &mut Context<'_, '_, 'e>, roster: &Roster, firing: Firing<'e>) -> Result<AlertId> {
-        let news = self.news_of(roster);
+        let news = self.update_of(roster);
         let Some(alert) = &mut self.alert else {
             let mut alert = report::new_alert(context, (self.source, self.team), self.group.key, firing.card);
             self.members.show(&mut alert, Some(roster), &[]);

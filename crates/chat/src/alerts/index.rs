@@ -123,8 +123,8 @@ pub(crate) fn require_capacity(store: &Overlay<'_>, team: TeamId, source: Source
 pub(super) fn require_quota(store: &Overlay<'_>, team: TeamId, share: Option<u64>) -> Result<(), Failure> {
     let of_all = counted(store, &count_key(team, None))?;
     let own = share.map(|share| counted(store, &quota_key(team, share))).transpose()?;
-    let has_share = own.is_some_and(|own| own < PAGES_QUOTA) && of_all < OPEN_ALERTS_MAX;
-    require(of_all < OPEN_PAGES_MAX || has_share, OnCallRefusal::TooManyAlerts.into())
+    let is_within_quota = own.is_some_and(|own| own < PAGES_QUOTA) && of_all < OPEN_ALERTS_MAX;
+    require(of_all < OPEN_PAGES_MAX || is_within_quota, OnCallRefusal::TooManyAlerts.into())
 }
 
 fn count(store: &mut Overlay<'_>, alert: &Alert, change: i32) -> Result<()> {

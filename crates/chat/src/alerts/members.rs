@@ -1,15 +1,15 @@
-//! The members that an open alert has had. They decide what is news, and when the alert ends. No I/O.
+//! The members that an open alert has had. They decide what counts as an update, and when the alert ends. No I/O.
 //!
 //! A sender's end holds for all members that it has listed last. Members that have come in one request form a *cohort*, which
 //! the sender's twin can end, too. Two sites can share a key, because their senders and cohorts stay apart.
 //!
-//! A member is identified by its fingerprint. It is *news* if it is not firing in this alert, or if its start is later
-//! than every start seen for it. A severity above all earlier ones is news, too. For a source that rings only for high
-//! severities, a low member is never news.
+//! A member is identified by its fingerprint. It is an *update* if it is not firing in this alert, or if its start is
+//! later than every start seen for it. A severity above all earlier ones is an update, too. For a source that rings
+//! only for high severities, a low member is never an update.
 //!
-//! A request lists at most 200 members, those with the latest starts. If the list is truncated, a higher count is news,
-//! an unknown member is news only if it began after all known ones, and a hidden member's severity counts as high.
-//! Behind the sender's own cut (`max_alerts`), one member can replace another unnoticed.
+//! A request lists at most 200 members, those with the latest starts. If the list is truncated, a higher count is an
+//! update, an unknown member is an update only if it began after all known ones, and a hidden member's severity counts
+//! as high. Behind the sender's own cut (`max_alerts`), one member can replace another unnoticed.
 //!
 //! A complete request without a firing member also resolves the members that its sender listed last, and their cohorts.
 //! This lets an inhibited member resolve with its group. A member that another sender listed last stays if it started
@@ -17,7 +17,7 @@
 //!
 //! # Limits of Prometheus and Alertmanager
 //!
-//! - A restarted Prometheus gives its alerts new starts. They ring as news once Alertmanager has restarted, too.
+//! - A restarted Prometheus gives its alerts new starts. They ring as updates once Alertmanager has restarted, too.
 //! - Alertmanager sends nothing if all members resolve under a silence, so the alert stays open until a person resolves
 //!   it.
 //! - For a minute after its restart, Alertmanager knows only part of a group. The alert can then resolve and open
@@ -63,7 +63,7 @@ tagged! {
     Highest(highest: Option<Severity>) = None,
     /// The last count of each sender.
     Counts(counts: Vec<(u64, u32)>) = Vec::new(),
-    /// The last report before this record, for an alert from cluster version 12. Earlier starts are no news.
+    /// The last report before this record, for an alert from cluster version 12. Earlier starts are not updates.
     Since(since: Option<Timestamp>) = None,
     /// A member was left out or forgotten, so an unknown one may be old.
     HasGaps(has_gaps: bool) = false,
@@ -126,7 +126,8 @@ impl Members {
         ended
     }
 
-    /// Takes the firing members of a request that has ended `ended` others. `counts` says whether a severity is news.
+    /// Takes the firing members of a request that has ended `ended` others. `counts` says whether a severity counts as
+    /// an update.
     pub(super) fn fire(
         &mut self,
         roster: &Roster,
@@ -138,13 +139,13 @@ impl Members {
         let mut old_severity = None;
         for member in &roster.firing {
             let known = self.known.get(&member.fingerprint);
-            let is_news = match known {
+            let is_update = match known {
                 Some(known) => !known.is_firing || member.starts_at > known.member.starts_at,
                 None if self.is_from_before(member) => false,
                 None => !(self.has_gaps && roster.is_partial()) || member.starts_at > latest,
             };
 
-            if !is_news {
+            if !is_update {
                 old_severity = old_severity.max(Some(member.severity.unwrap_or_default()));
             } else if counts(member.severity) {
                 news.has_unseen |= known.is_none();
@@ -202,7 +203,7 @@ impl Members {
         }
 
         let own = self.counts.iter().position(|(sender, _)| *sender == roster.sender);
-        let own = own.map(|place| self.counts.remove(place).1);
+        let own = own.map(|index| self.counts.remove(index).1);
         let former = own.or_else(|| self.counts.iter().map(|(_, count)| *count).max());
         let is_copy = ended == 0 && self.counts.iter().any(|(_, count)| *count == roster.count);
 

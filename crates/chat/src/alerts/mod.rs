@@ -11,11 +11,11 @@
 //! lease. An acknowledgement removes the timer and the rings in one operation. Rivals, such as a step and an
 //! acknowledgement, can both pass validation. The log orders them, and the later one changes nothing.
 //!
-//! Apply knows no clock or time zone, so the gateway supplies the time and the person on call. Validation refuses a
-//! proposal from an outdated schedule. Due times come from the `now` of an operation, because its timestamp can be far
-//! ahead of the clocks. A step is due at its planned time, but no sooner than half its interval from now, so that an
-//! outage does not use up the policy. If a step reaches no device, the round's next step fires at once. The end of a
-//! round always waits.
+//! Applying an entry reads no clock or time zone, so the gateway supplies the time and the person on call. Validation
+//! refuses a proposal from an outdated schedule. Due times come from the `now` of an operation, because its timestamp
+//! can be far ahead of the clocks. A step is due at its planned time, but no sooner than half its interval from now, so
+//! that an outage does not use up the policy. If a step reaches no device, the round's next step fires at once. The end
+//! of a round always waits.
 //!
 //! # When an alert rings again
 //!

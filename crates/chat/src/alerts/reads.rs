@@ -164,7 +164,7 @@ impl Read for ReadOpenAlerts {
 
         // If the last alert of a page is gone, the next page repeats alerts rather than skip some.
         let ids = Vec::from_iter(ranked.into_iter().map(|(.., Reverse(id))| id));
-        let start = ids.iter().position(|id| Some(*id) == self.after).map_or(0, |place| place + 1);
+        let start = ids.iter().position(|id| Some(*id) == self.after).map_or(0, |cursor| cursor + 1);
         let limit = ALERTS_PAGE_MAX.min(self.limit as usize);
         for &id in ids.iter().skip(start).take(limit) {
             found.page.alerts.extend(find(store, id)?);
@@ -234,7 +234,8 @@ pub struct Rings {
     pub test: Option<TestRing>,
 }
 
-/// A ring tells no more than its person may read now. So a ring for a channel that the person has left counts as stopped.
+/// A ring reveals no more than its person may read now. So a ring for a channel that the person has left counts as
+/// stopped.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadRings {
     pub user: UserName,

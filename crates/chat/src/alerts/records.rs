@@ -94,18 +94,18 @@ impl Duty {
 pub struct GroupMember {
     /// A hash of its labels.
     pub fingerprint: u64,
-    /// `None` if the sender does not tell it, as `ends_at`.
+    /// `None` if the sender does not report it, as `ends_at`.
     pub starts_at: Option<Timestamp>,
     pub ends_at: Option<Timestamp>,
     pub severity: Option<Severity>,
-    /// The words that tell it from the others, such as its host.
+    /// The words that distinguish it from the others, such as its host.
     pub name: String,
 }
 
 /// The members that one request lists. A format without members leaves both lists empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Roster {
-    /// A hash that tells the twins of one source apart.
+    /// A hash that distinguishes the twins of one source.
     pub sender: u64,
     /// Of a larger group, those with the latest starts.
     pub firing: Vec<GroupMember>,

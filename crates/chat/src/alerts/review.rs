@@ -1,6 +1,6 @@
 //! Brings a team's open alerts in line with its present state, after each handover and each change of the team.
 //!
-//! The new person on call is rung for each urgent alert that nobody has answered. A notice tells them of all others.
+//! The new person on call is rung for each urgent alert that nobody has answered. A notice informs them of all others.
 //! The acknowledgement of a person who has left ends, because nobody looks after that alert.
 
 use super::records::{ALERTS_PAGE_MAX, Duty};

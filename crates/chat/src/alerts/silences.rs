@@ -1,10 +1,11 @@
-//! Acknowledgements and snoozes, and the news and the times that end them.
+//! Acknowledgements and snoozes, and the updates and the times that end them.
 //!
-//! An answer covers what its person was shown. Later news stays open, and starts the policy again.
+//! An answer covers what its person was shown. A later update stays open, and starts the policy again.
 //!
 //! Every silence expires:
 //!
-//! - An acknowledgement expires with news, after the team's timeout, or at the first review after its person has left.
+//! - An acknowledgement expires with an update, after the team's timeout, or at the first review after its person has
+//!   left.
 //! - A snooze lasts at most 24 hours. An unseen member shortens it to an hour, and a higher severity cancels it. A
 //!   returning member waits.
 //! - A source pauses for at most 35 days. Its alerts open without rings meanwhile.
@@ -110,6 +111,6 @@ pub(super) fn bring(
 /// Ends the alert's silence. The caller saves the alert.
 pub(super) fn wake(context: &mut Context<'_, '_, '_>, alert: &mut Alert, duty: &Duty) -> Result<()> {
     let Some(Silence { kind, .. }) = alert.silence else { return Ok(()) };
-    let is_for_news = alert.has_open_news && kind != SilenceKind::Paused;
-    steps::restart(context, alert, duty, if is_for_news { RestartCause::News } else { RestartCause::End(kind) })
+    let is_for_update = alert.has_open_news && kind != SilenceKind::Paused;
+    steps::restart(context, alert, duty, if is_for_update { RestartCause::News } else { RestartCause::End(kind) })
 }

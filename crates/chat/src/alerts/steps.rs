@@ -110,7 +110,7 @@ fn begin(context: &mut Context<'_, '_, '_>, alert: &mut Alert, duty: &Duty) -> R
     }
 }
 
-/// Begins the team's present policy. News also rings the person who had acknowledged. The caller saves the alert.
+/// Begins the team's present policy. An update also rings the person who had acknowledged. The caller saves the alert.
 pub(super) fn restart(
     context: &mut Context<'_, '_, '_>,
     alert: &mut Alert,

@@ -87,8 +87,8 @@ impl ChangeBookmarks {
                 one.url = url.unwrap_or_else(|| one.url.clone());
             }
             BookmarkChange::Remove(id) => {
-                let place = all.iter().position(|one| one.id == id).ok_or(Refusal::BookmarkNotFound(id))?;
-                all.remove(place);
+                let index = all.iter().position(|one| one.id == id).ok_or(Refusal::BookmarkNotFound(id))?;
+                all.remove(index);
             }
         }
         Ok(all)

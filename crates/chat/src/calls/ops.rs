@@ -19,7 +19,7 @@ use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-/// Stores the new note, and tells the clients, unless nothing has changed.
+/// Stores the new note, and notifies the clients, unless nothing has changed.
 fn save(context: &mut Context<'_, '_, '_>, old: RunningCall, mut note: CallNote) -> Result<()> {
     let RunningCall { channel, id, .. } = old;
     if note != old.note {

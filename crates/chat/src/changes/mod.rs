@@ -177,7 +177,7 @@ impl ReadChanges {
         Self { user, since: since.map(Box::new), has_lists: false, people: Vec::new(), people_since: None }
     }
 
-    /// A guest gets all back. Stamps would tell of strangers, and would miss people whom the guest no longer knows.
+    /// A guest gets all back. Stamps would reveal strangers, and would miss people whom the guest no longer knows.
     fn stale_people(&self, store: &Overlay<'_>) -> Result<Vec<UserName>, Failure> {
         let mut stale = self.people.clone();
         if let Some(base) = Base::of(store, &self.user, self.people_since.as_deref())

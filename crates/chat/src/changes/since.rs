@@ -1,4 +1,4 @@
-//! Names the state of an earlier answer, and tells which parts of the store may have changed after it.
+//! Names the state of an earlier answer, and determines which parts of the store may have changed after it.
 //!
 //! A `Since` comes from a client, and grants no right. A forged one only makes that client's own answer incomplete.
 

@@ -144,7 +144,7 @@ pub(crate) fn unlist_for_all(store: &mut Overlay<'_>, channel: &ChannelName) -> 
     Ok(())
 }
 
-/// Puts a conversation that `by` restores back into the lists of its members. A member without room leaves it.
+/// Puts a conversation that `by` restores back into the lists of its members. A member who is at the limit leaves it.
 pub(crate) fn relist_for_all(store: &mut Overlay<'_>, channel: &ChannelName, by: &UserName) -> Result<()> {
     for member in all_members(store, channel)? {
         if has_space(store, channel, &member, by)? {

@@ -135,7 +135,7 @@ fn drop_limited_members(context: &mut Context<'_, '_, '_>, name: &ChannelName) -
     for member in memberships::all_members(context.store, name)? {
         if reach::of(context.store, &member)? != Reach::Team {
             memberships::remove_member(context.store, name, &member)?;
-            // An open stream may still have the channel. `MemberRemoved` would tell its client of the new one.
+            // An open stream may still have the channel. `MemberRemoved` would reveal to its client the new one.
             context.emit_rights_of(&member);
         }
     }

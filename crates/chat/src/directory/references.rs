@@ -78,8 +78,8 @@ impl Referred {
                 .roots
                 .insert(id, (root.user, if bytes > PAGE_BYTES_MAX { "" } else { root.text.as_str() }.to_owned()));
         }
-        let share = PAGE_MAX / u32::try_from(self.repliers.len()).unwrap_or(u32::MAX).max(1);
-        let page = Page { limit: share.clamp(1, REPLIES_MAX), before: None, after: None, ascending: true };
+        let per_thread = PAGE_MAX / u32::try_from(self.repliers.len()).unwrap_or(u32::MAX).max(1);
+        let page = Page { limit: per_thread.clamp(1, REPLIES_MAX), before: None, after: None, ascending: true };
         for &id in self.repliers.iter().take(REFERENCES_MAX) {
             let Ok(replies) = Failure::separate_fatal(ReadReplies { id, page }.answer(store, reader))? else {
                 continue;

@@ -122,7 +122,7 @@ impl Operation for SaveDraft {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DraftPage {
-    /// By place.
+    /// By location.
     pub drafts: Vec<Draft>,
     pub has_more: bool,
 }

@@ -108,7 +108,7 @@ pub(crate) fn has_space(store: &Overlay<'_>, bytes: u32, bytes_max: u64) -> Resu
     Ok(used(store)?.saturating_add(bytes.into()) <= bytes_max)
 }
 
-/// Stores the record of a file. Its parts follow later. Reserves its room, unless `uploads::begin` has marked it.
+/// Stores the record of a file. Its parts follow later. Reserves its space, unless `uploads::begin` has marked it.
 pub(crate) fn begin(
     store: &mut Overlay<'_>,
     id: FileId,

@@ -82,7 +82,7 @@ impl Operation for BeginFile {
 pub struct PlaceFile {
     pub id: FileId,
     pub channel: ChannelName,
-    /// The type and the pixels, which only the content tells. Boxed to keep `Action` small.
+    /// The type and the pixels, which only the content reveals. Boxed to keep `Action` small.
     pub content: Box<(MimeType, Option<(u32, u32)>)>,
 }
 

@@ -1,11 +1,11 @@
-//! The room that uploads take before a message has them. `mod.rs` stores the files.
+//! The space that uploads take before a message has them. `mod.rs` stores the files.
 //!
-//! - An incomplete upload takes only the room of the bytes that have come. So announcing a large file costs nothing.
+//! - An incomplete upload takes only the space of the bytes that have come. So announcing a large file costs nothing.
 //! - An upload is abandoned if it is incomplete after 30 minutes, or unattached after a day. `ExpireAt` removes it.
 //! - A user who exceeds the limits for unattached files loses the oldest ones. Other users are not affected.
-//! - The last tenth of the room is kept for the users who have posted less than a tenth. So one user cannot fill it.
+//! - The last tenth of the space is kept for the users who have posted less than a tenth. So one user cannot fill it.
 //!
-//! Files from before cluster version 10, and imported ones, take their whole room at once.
+//! Files from before cluster version 10, and imported ones, take their whole space at once.
 
 use crate::files::{self, FILES_MAX, SMALL_FILE_BYTES_MAX};
 use crate::table::keys;
@@ -25,7 +25,7 @@ const OWN_FILES_MAX: usize = 1_000;
 /// Their bytes are enough for this many messages that are full of the user's largest file, or of files of 10 MiB. So
 /// the limit follows `files.max_file_bytes`.
 const OWN_MESSAGES: u64 = 2;
-/// They also take at most one of this many equal shares of the room for all files. The newest file always stays.
+/// They also take at most one of this many equal shares of the space for all files. The newest file always stays.
 const SHARES: u64 = 4;
 
 /// The ids and announced sizes of a user's unattached files, oldest first.
@@ -81,7 +81,7 @@ pub(crate) fn begin(
     Ok(())
 }
 
-/// The limit for all files together, if this file is incomplete and takes only the room of its received bytes.
+/// The limit for all files together, if this file is incomplete and takes only the space of its received bytes.
 pub(crate) fn bytes_max(store: &Overlay<'_>, id: FileId) -> Result<Option<u64>> {
     store.read(&keys::incomplete_file(id))
 }

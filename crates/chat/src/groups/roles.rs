@@ -1,9 +1,10 @@
-//! Gives the members of a group its role and its default channels.
+//! Gives the members of a group its role and its default channels. When a group changes, its current members get only
+//! the newly added channels, and the role only if the role is new.
 //!
-//! A member of a group of guests becomes a guest, and leaves the public channels that no such group has. Leaving the group
-//! never makes a guest a member, because that would open all public channels. A guest gets no admin's role, and no
-//! channel of another kind of group. An admin's role that came from a group ends with the last such group. No group
-//! takes the role from the last admin.
+//! A member of a group of guests becomes a guest, and leaves the public channels that no such group has. Leaving the
+//! group never makes a guest a member, because that would open all public channels. A guest gets neither the admin role
+//! nor the channels of another kind of group. An admin role that came from a group is revoked when the user leaves the
+//! last such group, unless the user is the last admin.
 
 use super::{Group, GroupRole, key, records_of};
 use crate::accounts::ops::set_admin;

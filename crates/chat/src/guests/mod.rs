@@ -1,6 +1,14 @@
-//! Limits an account to the conversations to which it was invited: a person as a guest, or an app.
+//! Limits the account of a guest or an app to the conversations to which it was invited.
 //!
-//! `request/reach.rs` says what such an account sees, and `ops/rules.rs` what it may not do.
+//! An admin who becomes a guest loses the role, and the join link is revoked. After a guest's last day, as measured by
+//! the median of the machines' clocks, requests are refused at once, and streams and calls close within 5 s. A timer
+//! then removes the account. A channel that is removed and created again has no guests and no invited apps.
+//!
+//! A guest's words can travel beyond these conversations in two ways. A person who follows a thread gets a guest's
+//! replies even without being a member of the conversation. An app that gets no events from guests can still see a
+//! member's reply or forward that quotes one.
+//!
+//! `request/reach.rs` defines what a limited account sees, and `ops/rules.rs` what it may not do.
 
 use crate::accounts::attributes::{self, AccountAttribute};
 use crate::accounts::ops::{AddUser, set_admin};

@@ -1,7 +1,11 @@
 //! Finds the stored files of an imported message that its source has deleted since.
 //!
-//! The store has no ids of the source's files, and a deleted or hidden file has no name there. So files are compared by
-//! position, name and size. A file stays if it may be one that the source only hides.
+//! The store has no ids of the source's files, and a deleted or hidden file has no name there, so files are compared by
+//! position, name and size. A file stays if the source may only be hiding it, as a free plan does, or lists it without
+//! its content. An older export does not bring a deleted file back.
+//!
+//! The import's report counts the deleted files as `deleted_files`, and names each message whose files could not be
+//! distinguished. A message that consisted only of a deleted file then says that the file was deleted.
 
 use crate::types::notes::{File, FileInfo};
 use serde::{Deserialize, Serialize};
@@ -17,7 +21,7 @@ pub enum ListedFile {
         name_hash: u64,
         bytes: Option<u64>,
     },
-    /// The source has the file, but tells nothing about it.
+    /// The source has the file, but gives no details about it.
     Hidden,
     Deleted,
 }

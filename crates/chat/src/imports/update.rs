@@ -100,8 +100,8 @@ fn file_change(store: &Overlay<'_>, key: MessageKey<'_>, notes: &[Note], new: &I
     let deleted = listed_files(new).map(|all| listed_files::deleted(notes::files(notes), all)).unwrap_or_default();
     let known: Option<Vec<ListedFile>> = store.read(&records::remaining_files(key.0, key.1))?;
     // A message never gains a file at the source, so a longer list is an older one.
-    let is_news = |all: &Vec<_>| known.as_ref().is_none_or(|known| all.len() <= known.len() && all != known);
-    let remaining = remaining_files(new, known.is_some() || !deleted.is_empty()).filter(is_news);
+    let is_new = |all: &Vec<_>| known.as_ref().is_none_or(|known| all.len() <= known.len() && all != known);
+    let remaining = remaining_files(new, known.is_some() || !deleted.is_empty()).filter(is_new);
     Ok(FileChange { deleted, remaining })
 }
 

@@ -92,7 +92,7 @@ impl Read for ReadInbox {
         let channels = if let Reader::Assistant(_, granted) = reader { granted.named() } else { &[] };
         let wanted = Wanted { before: self.before, channels, keeps: &keeps, ..Wanted::newest(limit + 1, limit + 1) };
         let Collected { mut items, complete_from, .. } = if reader.is_public_only() {
-            // A busy direct conversation would otherwise end the page, and its cursor would tell of that.
+            // A busy direct conversation would otherwise end the page, and its cursor would reveal that.
             let all = candidates::all(store, &self.user)?;
             let mut public = crate::table::scan::filtered(all, |one| reader.is_granted(store, &one.channel))?;
             candidates::read_positions(store, &self.user, &mut public)?;

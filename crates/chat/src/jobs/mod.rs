@@ -119,7 +119,7 @@ fn find_or_new(store: &Overlay<'_>, name: JobName, now: Timestamp) -> Result<Job
     Ok(store.read(&name.key())?.unwrap_or_else(new))
 }
 
-/// Tells the gateways that a job has work from now on.
+/// Notifies the gateways that a job has work from now on.
 pub(crate) fn begin(context: &mut Context<'_, '_, '_>, name: JobName) -> Result<()> {
     let job = find_or_new(context.store, name, context.at)?;
     context.store.put(name.key(), encode(&job));

@@ -2,7 +2,7 @@
 //!
 //! Each is a record with a timer. When it is due, a gateway sends an ordinary post that carries the record's [`Ticket`].
 //! That post is refused unless the record is unchanged, and its apply removes the record. So a message goes out once, and
-//! with the rights of that moment. If it is refused, the record stays without a timer, and a notice tells its author.
+//! with the rights of that moment. If it is refused, the record stays without a timer, and its author is notified.
 //! The post of a repeating reminder also names the next occurrence, and puts the record back with a new revision.
 
 pub mod ops;

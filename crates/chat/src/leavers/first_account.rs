@@ -1,6 +1,6 @@
-//! Deletes the account `admin` of a new server, after its founder has chosen another handle.
+//! Deletes the account `admin` of a new server, with its tokens, after its founder has chosen another username.
 //!
-//! No other account is ever deleted, because the next owner of its handle would inherit its conversations.
+//! No other account is ever deleted, because the next owner of its username would inherit its conversations.
 
 use crate::accounts::{self, attributes};
 use crate::channels::ops::dismiss;

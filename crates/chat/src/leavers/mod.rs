@@ -1,6 +1,10 @@
-//! Ends a person's access. An admin, a guest's date and the end of a suspension all use `end_access`.
+//! Revokes a person's access. Removal by an admin, a guest's last day and an expired suspension all use `end_access`.
 //!
-//! Messages, files and memberships of conversations stay. An admin can bring the account back, without its role.
+//! Messages, files and memberships of conversations stay. An admin can bring the account back, without its role. A
+//! password link is revoked when the admin who created it is disabled or loses the role.
+//!
+//! The browser of a removed person drops its cached messages as soon as it is online, and its drafts when the tab
+//! closes. Unsent messages stay until somebody signs out there.
 
 pub mod first_account;
 pub mod loose_tokens;

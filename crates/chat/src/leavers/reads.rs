@@ -1,4 +1,4 @@
-//! Tells an admin what a removal would end, and which secrets of other accounts the person has seen.
+//! Shows an admin what a removal would end, and which secrets of other accounts the person has seen.
 
 use crate::accounts::{self, Token, attributes};
 use crate::request::read::{Cost, Read, Reader};

@@ -1,4 +1,4 @@
-//! Tells an admin whether a person on a list of invitations has an account.
+//! Shows an admin whether a person on a list of invitations has an account.
 
 use super::addresses;
 use crate::accounts::attributes::{AccountKind, Profile};

@@ -1,7 +1,7 @@
-//! Tells the owner of an account that somebody has made a password link for it, and that the link was used.
+//! Notifies the owner of an account that somebody has made a password link for it, and that the link was used.
 //!
 //! Such a link opens all private conversations. The program's own bot writes, and a mail goes to the address from before
-//! the entry. A first invitation, and a link that the owner has asked for, are no news.
+//! the entry. A first invitation, and a link that the owner has asked for, need no notification.
 
 use super::links::{self, LinkKind};
 use crate::accounts;

@@ -1,6 +1,10 @@
-//! The mails about a link: invitations, confirmations of an address, links for a lost password, and warnings.
+//! The emails about a link: invitations, confirmations of an email address, password resets, and warnings.
 //!
-//! The store never has a link's secret. Gateways derive it from the cluster's secret and the mail's `Nonce`.
+//! The store never has a link's secret. Gateways derive it from the cluster's secret and the email's `Nonce`.
+//!
+//! An account can cause at most three confirmations and three password reset emails at once, and then one every 20
+//! minutes. The gateway also limits each IP address to ten requests, and then one a minute. Only an account that has a
+//! password gets a reset email, but the response is the same for known and unknown email addresses.
 
 use super::addresses;
 use crate::accounts::attributes::{self, AccountAttribute, Profile};

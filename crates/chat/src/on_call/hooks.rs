@@ -1,4 +1,5 @@
-//! The steps that on-call adds to a sign-out, to a second factor's reset, to the end of access, and to an erasure.
+//! The steps that on-call adds to a sign-out, to a reset of two-factor authentication, to the end of access, and to an
+//! erasure.
 //!
 //! They write only where a record of on-call exists, so entries of earlier cluster versions apply as they did.
 
@@ -46,7 +47,7 @@ pub(crate) fn follow_devices(context: &mut Context<'_, '_, '_>, user: &UserName)
     Ok(())
 }
 
-/// Takes a leaver out of all schedules and policies. A timer then tells each of those teams.
+/// Takes a leaver out of all schedules and policies. A timer then notifies each of those teams.
 pub(crate) fn drop_leaver(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<()> {
     context.store.delete_if_present(keys::pager(user))?;
 
@@ -97,8 +98,8 @@ pub(crate) fn follow_lost_channel(context: &mut Context<'_, '_, '_>, channel: &C
 
 /// Moves the rotation's start, so that the running shift stays with its holder.
 ///
-/// The store knows no time zones. But from UTC-10 to UTC+14, the running turn is one of two neighbours.
-/// If both holders stay, they remain neighbours, so keeping one turn keeps both.
+/// The store knows no time zones. But from UTC-10 to UTC+14, the current shift is one of two neighbours.
+/// If both holders stay, they remain neighbours, so keeping one shift keeps both.
 fn leave_rotation(rotation: &mut Rotation, user: &UserName, now: Timestamp) {
     if !rotation.people.contains(user) {
         return;
@@ -107,14 +108,14 @@ fn leave_rotation(rotation: &mut Rotation, user: &UserName, now: Timestamp) {
     let days = i64::from(rotation.days.max(1));
     let first_day = i64::from(rotation.first_day);
     let minutes = (now.0 / 60_000_000).cast_signed() - i64::from(rotation.minute);
-    let turn_in = |offset_h: i64| ((minutes + offset_h * 60).div_euclid(24 * 60) - first_day).div_euclid(days);
-    let place_of = |turn: i64| turn.rem_euclid(rotation.people.len() as i64) as usize;
+    let shift_in = |offset_h: i64| ((minutes + offset_h * 60).div_euclid(24 * 60) - first_day).div_euclid(days);
+    let position_of = |number: i64| number.rem_euclid(rotation.people.len() as i64) as usize;
 
-    let earlier = turn_in(-10);
-    let kept = if rotation.people.get(place_of(earlier)) == Some(user) { turn_in(14) } else { earlier };
-    let new_place = rotation.people.iter().take(place_of(kept)).filter(|other| *other != user).count();
+    let earlier = shift_in(-10);
+    let kept = if rotation.people.get(position_of(earlier)) == Some(user) { shift_in(14) } else { earlier };
+    let new_position = rotation.people.iter().take(position_of(kept)).filter(|other| *other != user).count();
 
-    rotation.first_day = i32::try_from(first_day + (kept - new_place as i64) * days).unwrap_or(rotation.first_day);
+    rotation.first_day = i32::try_from(first_day + (kept - new_position as i64) * days).unwrap_or(rotation.first_day);
     rotation.people.retain(|other| other != user);
 }
 

@@ -22,7 +22,7 @@ pub(crate) fn put_pager(store: &mut Overlay<'_>, user: &UserName, pager: &Pager)
     store.put(keys::pager(user), encode(pager));
 }
 
-/// Also updates the index, and tells the user's devices. Writes nothing if the pager is as before.
+/// Also updates the index, and notifies the user's devices. Writes nothing if the pager is as before.
 pub(super) fn replace_pager(context: &mut Context<'_, '_, '_>, user: &UserName, mut new: Pager) -> Result<()> {
     let old = pager(context.store, user)?;
     if new == old {

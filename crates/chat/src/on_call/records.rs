@@ -45,9 +45,9 @@ tagged! {
     /// Where two overlap, the later one in the list wins.
     Overrides(overrides: Vec<ShiftOverride>) = Vec::new(),
     Policy(policy: EscalationPolicy),
-    /// The leavers of whom the channel has not been told yet.
+    /// The leavers of whom the channel has not been notified yet.
     Left(left: Vec<UserName>) = Vec::new(),
-    /// How long an acknowledgement lasts. Without it, only news ends one.
+    /// How long an acknowledgement lasts. Without it, only an update ends one.
     AcknowledgedS(acknowledged_s: Option<u32>) = None,
 }
 

@@ -102,7 +102,8 @@ pub(crate) fn has_suspended_person(store: &Overlay<'_>, id: TeamId) -> Result<bo
     Ok(false)
 }
 
-/// The person who takes this user's turn: the user, or for a suspended one the next person of the rotation who can be rung.
+/// The person who takes this user's shift: the user, or for a suspended one the next person of the rotation who can be
+/// rung.
 pub(crate) fn stand_in(store: &Overlay<'_>, id: TeamId, user: &UserName) -> Result<UserName> {
     if suspension::exists(store, user)?
         && let Some(team) = team(store, id)?

@@ -28,7 +28,7 @@ pub enum AlertTask {
     Rearm {
         source: SourceId,
     },
-    /// Tells the channel of `OnCallTeam::left`.
+    /// Notifies the channel of `OnCallTeam::left`.
     TellLeft {
         team: TeamId,
     },

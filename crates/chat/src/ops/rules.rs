@@ -1,7 +1,7 @@
 //! The rules that one feature adds to the operations of another.
 //!
-//! They run before an operation's own checks, whose refusals could tell a guest what exists. An operation's line in
-//! `operations!` names its rule. An operation that takes a handle, or changes what a directory manages, needs one.
+//! They run before an operation's own checks, whose refusals could reveal to a guest what exists. An operation's line
+//! in `operations!` names its rule. An operation that takes a handle, or changes what a directory manages, needs one.
 
 use crate::access::{Authorizer, ends};
 use crate::accounts::UserChange;

@@ -1,7 +1,7 @@
 //! Logs the true time of an operation while ids are ahead of the primary's clock.
 //!
-//! People see this time in the audit log, and as "last seen". It also tells whether a sign-in is recent. No token ends
-//! by it, because a primary whose clock is behind would then sign everybody out.
+//! People see this time in the audit log, and as "last seen". It also determines whether a sign-in is recent. No token
+//! ends by it, because a primary whose clock is behind would then sign everybody out.
 
 use crate::ops::Action;
 use crate::request::context::Context;

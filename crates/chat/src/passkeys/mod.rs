@@ -66,11 +66,11 @@ impl Keyring {
     /// A full list also refuses all challenges before it. So none works twice, with any clock.
     fn use_challenge(&mut self, at: Timestamp) -> Result<(), Failure> {
         let is_full = self.challenges.len() >= CHALLENGES_KEPT;
-        let place = self.challenges.partition_point(|used| *used < at);
-        let is_used = self.challenges.get(place) == Some(&at) || (is_full && place == 0);
+        let index = self.challenges.partition_point(|used| *used < at);
+        let is_used = self.challenges.get(index) == Some(&at) || (is_full && index == 0);
         require(!is_used, PasskeyRefusal::ChallengeEnded.into())?;
 
-        self.challenges.insert(place, at);
+        self.challenges.insert(index, at);
         if is_full {
             self.challenges.remove(0);
         }

@@ -82,7 +82,7 @@ pub(crate) fn find(store: &Overlay<'_>, user: &UserName) -> Result<Option<Listin
     store.read(&keys::listing(user))
 }
 
-/// Refuses a change that only the directory may make. `is_decided` tells whether the listing decides this matter.
+/// Refuses a change that only the directory may make. `is_decided` says whether the listing decides this matter.
 pub(crate) fn require_unmanaged(
     store: &Overlay<'_>,
     user: &UserName,

@@ -28,7 +28,8 @@ fn is_succeeded(old: &Device, by: &Device) -> bool {
     by.id > old.id && (is_same_session || old.subscribed.endpoint == by.subscribed.endpoint)
 }
 
-/// Stores the user's devices, and tells of each one that is gone. The user has removed `given_up`, and knows of it.
+/// Stores the user's devices, and notifies the user of each one that is gone. The user has removed `given_up`, and
+/// knows of it.
 pub(super) fn replace(
     context: &mut Context<'_, '_, '_>,
     user: &UserName,

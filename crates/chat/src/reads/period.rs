@@ -86,7 +86,7 @@ pub(crate) fn find(store: &Overlay<'_>, reader: Reader<'_>, period: Period, quer
             rest = skip_early(spans, period, skip_late(store, &channel.name, spans, period, rest)?);
         }
         if let Some(page) = query.page_mut() {
-            // One more message tells whether another page follows.
+            // One more message shows whether another page follows.
             *page = Page { limit: limit.saturating_add(1).clamp(100, PAGE_MAX), ..rest };
         }
         let found = WireAnswer::decode(query.answer(store, reader)?);
@@ -159,12 +159,12 @@ fn skip_early(spans: &[Span], period: Period, page: Page) -> Page {
     let (Some(after), Some(start)) = (period.after, if page.ascending { page.after } else { page.before }) else {
         return page;
     };
-    let Some(place) = spans.iter().position(|span| span.ids.contains(&start)) else { return page };
+    let Some(span_index) = spans.iter().position(|span| span.ids.contains(&start)) else { return page };
 
     let is_early = |span: &&Span| span.is_dense && *span.times.end() <= after;
     let last = match page.ascending {
-        true => spans[..=place].iter().rev().take_while(is_early).last().map(|span| span.ids.end()),
-        false => spans[place..].iter().take_while(is_early).last().map(|span| span.ids.start()),
+        true => spans[..=span_index].iter().rev().take_while(is_early).last().map(|span| span.ids.end()),
+        false => spans[span_index..].iter().take_while(is_early).last().map(|span| span.ids.start()),
     };
     last.map_or(page, |last| page.beyond(*last))
 }

@@ -51,7 +51,7 @@ impl Context<'_, '_, '_> {
         require(self.is_newest, Refusal::NothingToChange(self.at))
     }
 
-    /// The result of an operation that has nothing more to tell.
+    /// The result of an operation that has nothing more to report.
     pub(crate) fn done(&self) -> Done {
         Done { at: self.at }
     }

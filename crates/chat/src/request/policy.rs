@@ -9,7 +9,7 @@ use crate::types::refusal::Refusal;
 
 /// Whether a guest may do the operation. A guest takes part in conversations, and shapes none.
 ///
-/// This is checked before the operation's own rules, whose refusals could tell a guest what exists.
+/// This is checked before the operation's own rules, whose refusals could reveal to a guest what exists.
 pub enum Guests<O> {
     /// `Operation::right` and the operation's own rules decide, as for a member.
     LikeMembers,

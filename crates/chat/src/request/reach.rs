@@ -20,7 +20,7 @@
 //!
 //! - The cursor of a search without the index can hold the time of a hidden message.
 //! - Log positions let a guest count the team's writes.
-//! - Without a primary, a gateway cannot tell a guest from a member, and shows both the state of the cluster.
+//! - Without a primary, a gateway cannot distinguish a guest from a member, and shows both the state of the cluster.
 //! - On-call problems name a team and its people to all admins, even if its channel is private.
 
 use crate::request::restrictions;

@@ -5,7 +5,17 @@
 //! copy, because content depends on them: the members of channels (`channels.rs`), and accounts on which the two states
 //! disagree (`accounts.rs`). `docs/operate/backup.md` states the rule for operators.
 //!
-//! The changes are no operation. They go straight into the store of a new cluster, before it has a second replica.
+//! - An account is disabled until an admin reactivates it if the newer data lacks it, has given its username to
+//!   somebody else although it has private conversations, or has let it back in after a removal in diverged data.
+//! - A channel that the newer data lacks, or has created anew, stays as it is in the backup. A newer channel is created
+//!   empty if a webhook, an app or an on-call team posts to it. A channel keeps the longer of its two retention
+//!   periods, and takes its privacy from the newer data.
+//! - Scheduled messages of removed or stolen accounts are not sent. Other overdue ones become drafts, because they may
+//!   already have been sent or cancelled.
+//! - An alert that is open in the backup pages again, unless the newer data shows that it was resolved, its team is
+//!   gone, or its source keeps it quiet.
+//!
+//! These changes bypass the log. They go straight into the store of a new cluster, before it has a second replica.
 
 mod accounts;
 mod channels;
@@ -139,7 +149,7 @@ pub fn ended_alerts(backup: &dyn ReadKv, newer: &dyn ReadKv) -> Result<BTreeSet<
 }
 
 /// Whether both stores have an account or a channel that was created in the same microsecond. The id of the cluster
-/// cannot tell that, because each restore changes it.
+/// cannot show that, because each restore changes it.
 pub fn is_same_team(one: &dyn ReadKv, other: &dyn ReadKv) -> Result<bool> {
     let (one, other) = (Overlay::new(one), Overlay::new(other));
     // Each of these records begins with the time of its creation.

@@ -1,8 +1,13 @@
 //! Retention: some channels keep their messages only for a limited time.
 //!
+//! A message's age counts from its `posted_at`. If the clock was behind when the message was posted, its age counts
+//! from the cluster's last write before the clock went back. The cutoff comes from the log, so all replicas remove the
+//! same messages.
+//!
 //! An expired message is removed with its related records, except its import record. Its id is never reused. If it
-//! begins a thread that still has replies, it leaves a placeholder (`threads/expired.rs`). The cutoff comes from the
-//! log, so all replicas remove the same messages. An open alert stays, with the other messages of its block.
+//! begins a thread that still has replies, it leaves a placeholder (`threads/expired.rs`), which keeps the author and
+//! the time, accepts new replies, and is removed with the last reply. An open alert stays, with the other messages of
+//! its block.
 
 mod imported;
 mod moved;

@@ -119,7 +119,7 @@ impl<'b> Best<'b> {
         }
     }
 
-    /// Whether the page can end once all hits from this rank on are known. One more hit tells that another page
+    /// Whether the page can end once all hits from this rank on are known. One more hit shows that another page
     /// follows.
     fn is_enough(&self, settled: Rank) -> bool {
         settled <= self.floor || (self.hits.len() > self.limit && self.hits.range(settled..).count() > self.limit)

@@ -33,7 +33,7 @@ const LOOKUPS_PER_SEEK: usize = 8;
 pub(super) struct Candidate {
     pub(super) id: Timestamp,
     pub(super) channel: ChannelName,
-    /// False if the block cannot tell, because the message was edited or deleted, or has attached texts.
+    /// False if the block is not enough to decide, because the message was edited or deleted, or has attached texts.
     is_match: bool,
 }
 
@@ -144,7 +144,7 @@ impl<'w> Walk<'w> {
         Ok(())
     }
 
-    /// Checks what the block does not tell: an edited text, a copy, the files, the filters, and the time of posting.
+    /// Checks what the block does not contain: an edited text, a copy, the files, the filters, and the time of posting.
     fn confirm(&mut self, Candidate { id, channel, is_match }: &Candidate) -> Result<bool> {
         let has_period = self.period != Period::default();
         let is_settled = *is_match && self.matcher.filters.is_empty();

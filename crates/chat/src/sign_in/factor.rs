@@ -47,7 +47,7 @@ impl Factor {
         (self.wrong, self.paused_until_s) = (0, 0);
     }
 
-    /// A pause refuses right and wrong codes alike, so that it tells a guesser nothing.
+    /// A pause refuses right and wrong codes alike, so that it reveals nothing to a guesser.
     fn try_code(&mut self, step: Option<u64>, now_s: u64) -> Result<Option<SignInAct>, Failure> {
         let seconds = self.paused_until_s.saturating_sub(now_s);
         // A far longer pause comes from a wrong clock.

@@ -1,7 +1,12 @@
-//! Decides which account a person of the provider gets.
+//! Decides which account a person gets who signs in through the single sign-on provider.
 //!
-//! The issuer and the subject identify a person. An address finds an account only at the first sign-in, because it can
-//! change its owner.
+//! The issuer and the subject identify a person. An email address finds an account only at the first sign-in, because
+//! it can change its owner. The username and the display name never follow later changes at the provider.
+//!
+//! A new password does not remove an account's connection to the provider. "Connect again" and a link replace the
+//! connection, and removing the account ends it. A removed account that had no email address cannot be recognized, so
+//! its owner must also be disabled at the provider. A person who is deactivated in an imported Slack export is treated
+//! as removed.
 
 use super::rules::{self, Provider, SignInRules};
 use super::{address, confirmations, ensure, factor, key, record, remove_passkeys, waiting};

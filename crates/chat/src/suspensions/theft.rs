@@ -1,8 +1,15 @@
-//! Throws a thief out of an account, suspends all that the thief may have opened with it, takes back the powers that the
-//! thief has granted, and names all other changes to the admins. `changes` sorts the audit log into these kinds.
+//! Locks a thief out of an account, suspends everything that the thief may have opened with it, revokes the privileges
+//! that the thief has granted, and reports all other changes to the admins. `changes` sorts the audit log into these
+//! kinds.
 //!
 //! One operation does all of it, so the thief cannot open another account in between. The suspended accounts lose their
-//! credentials at once. So none of these can return, by whichever way an account is resumed.
+//! credentials at once, so the credentials cannot return, however an account is resumed. `lockstep user unblock` does
+//! not lift such a suspension. The stolen account's scheduled messages become drafts.
+//!
+//! An account or app counts as opened by the thief if the thief added it, created a link or token for it, changed its
+//! email address or app settings, gave it guest channels, brought it back, confirmed it, or connected it to single
+//! sign-on. The admin who reports the theft is never suspended, nor are Lockstep's bot and the account that all
+//! webhooks share.
 
 mod changes;
 

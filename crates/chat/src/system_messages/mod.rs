@@ -1,4 +1,4 @@
-//! System messages tell the readers of a channel that its members, its topic or its privacy have changed, or that a
+//! System messages inform the readers of a channel that its members, its topic or its privacy have changed, or that a
 //! thread has left it.
 //!
 //! They are stored apart from the channel's messages. So they are unread for nobody, and no history, search or export has

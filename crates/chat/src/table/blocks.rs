@@ -510,7 +510,7 @@ pub(crate) fn set_author(
     let changed = changed.collect::<Result<Vec<Record<'_>>>>()?;
     store.put(key, page::pack(changed.into_iter()));
 
-    // The stamps tell a changed block from a new one by this write (`Part::Starred`).
+    // The stamps distinguish a changed block from a new one by this write (`Part::Starred`).
     let text_key = keys::text(&block_ref.channel, id);
     let text = store.get(&text_key)?;
     store.set(text_key, text);

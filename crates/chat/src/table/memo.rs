@@ -186,20 +186,20 @@ impl Entries {
         let former = std::mem::take(&mut self.buckets);
         self.buckets.resize_with(count, Vec::new);
         for entry in former.into_iter().flatten() {
-            let place = entry.fact.bucket(&entry.name, count);
-            self.buckets[place].push(entry);
+            let bucket_index = entry.fact.bucket(&entry.name, count);
+            self.buckets[bucket_index].push(entry);
         }
     }
 
     /// A full memo drops the entries of this bucket and of the next ones, until the new entry fits.
     fn insert(&mut self, new: Entry, bytes_max: usize) {
         self.grow();
-        let place = new.fact.bucket(&new.name, self.buckets.len());
-        for old in self.buckets[place].extract_if(.., |old| old.is(new.fact, &new.name)) {
+        let bucket_index = new.fact.bucket(&new.name, self.buckets.len());
+        for old in self.buckets[bucket_index].extract_if(.., |old| old.is(new.fact, &new.name)) {
             self.bytes -= old.bytes();
         }
 
-        for next in (place..self.buckets.len()).chain(0..place).take(EVICTED_BUCKETS_MAX) {
+        for next in (bucket_index..self.buckets.len()).chain(0..bucket_index).take(EVICTED_BUCKETS_MAX) {
             if self.bytes + new.bytes() <= bytes_max {
                 break;
             }
@@ -208,8 +208,8 @@ impl Entries {
 
         if self.bytes + new.bytes() <= bytes_max {
             self.bytes += new.bytes();
-            self.buckets[place].reserve_exact(1);
-            self.buckets[place].push(new);
+            self.buckets[bucket_index].reserve_exact(1);
+            self.buckets[bucket_index].push(new);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Tells when each part of the store may have changed last. `changes/stamping.rs` assigns the keys to the parts.
+//! Records when each part of the store may have changed last. `changes/stamping.rs` assigns the keys to the parts.
 //!
 //! The *time* counts the writes of one process. The writer *stamps* a part with that time before one of its keys changes.
 //! Stamps lie in tables of a fixed size, by the hash of a name. So a part can seem changed although it is not, but never the

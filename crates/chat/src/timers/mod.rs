@@ -38,7 +38,7 @@ pub enum Task {
     EndSession(UserName, TokenId),
     /// Destroys what a deactivation by SCIM has taken from the user in cluster version 13.
     DestroyWithheld(UserName),
-    /// Tells the user of a change to their account. The gateway sends the message, and then fires the timer.
+    /// Notifies the user of a change to their account. The gateway sends the message, and then fires the timer.
     Tell(UserName, Box<AccountNotice>),
     /// Counts the replies of some earlier threads, from this one on (`threads/deleted.rs`).
     CountDeletedReplies(ChannelName, Timestamp),
@@ -64,7 +64,7 @@ impl Task {
     }
 }
 
-/// News that the program's own bot brings to one person. Stored: add new variants at the end.
+/// A notification that Lockstep's bot sends to one person. Stored: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum AccountNotice {
     /// No device rings for alerts any more.
@@ -90,7 +90,7 @@ pub enum AccountNotice {
 }
 
 impl AccountNotice {
-    /// The timer is due at once. So a loss that two operations of one entry notice is told once.
+    /// The timer is due at once. So a loss that two operations of one entry notice is reported once.
     pub(crate) fn notify(self, store: &mut Overlay<'_>, user: &UserName) {
         Timer { due_at: Timestamp(0), task: Task::Tell(user.clone(), self.into()) }.start(store);
     }

@@ -46,7 +46,7 @@ pub enum AgentRefusal {
     Repeated(Timestamp),
     #[error("message {0} has ended, or was never streamed; post a new one")]
     NotGrowing(Timestamp),
-    #[error("{0} has stopped this message; send no further piece")]
+    #[error("{0} has stopped this message; do not send any more pieces")]
     Stopped(UserName),
     #[error("message {0} is still being written; finish it first")]
     StillGrowing(Timestamp),

@@ -181,9 +181,9 @@ tagged! {
     IsLow(is_low: bool) = false,
     Silence(silence: Option<Silence>) = None,
     Awaited(awaited: Option<AwaitedRing>) = None,
-    /// The timestamp of the last operation that has brought news.
+    /// The timestamp of the last operation that has brought an update.
     NewsAt(news_at: Timestamp) = Timestamp(0),
-    /// No step has rung that news, and no acknowledgement has covered it.
+    /// No step has rung for that update, and no acknowledgement has covered it.
     HasOpenNews(has_open_news: bool) = false,
     /// The first few, the new ones first.
     Members(members: Vec<ShownMember>) = Vec::new(),

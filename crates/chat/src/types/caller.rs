@@ -30,7 +30,7 @@ pub struct Caller {
     pub proof: Proof,
 }
 
-/// Shows only a prefix, which is enough to tell hashes apart in logs.
+/// Shows only a prefix, which is enough to distinguish hashes in logs.
 impl fmt::Debug for TokenHash {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "TokenHash({:02x}{:02x}..)", self.0[0], self.0[1])

@@ -80,13 +80,13 @@ pub enum CallRefusal {
     Ended,
     #[error("a call holds {CALL_PEOPLE_MAX} people, and this one is full; try again when somebody has left")]
     Full,
-    #[error("the server carries as many calls as it can; try again when one has ended")]
+    #[error("the server has reached its limit of concurrent calls; try again when one has ended")]
     TooMany,
     #[error("this user is in a call on another device; join without `resumes` to move it here")]
     Elsewhere,
-    #[error("{0} cannot write in this conversation, or is no member; add them to it first")]
+    #[error("{0} cannot write in this conversation, or is not a member; add them to it first")]
     NotInvitable(UserName),
-    #[error("no server can carry calls now ({0}); try again, or ask an admin to test calls in the team's settings")]
+    #[error("no server can host calls now ({0}); try again, or ask an admin to test calls in the team's settings")]
     Unavailable(String),
 }
 

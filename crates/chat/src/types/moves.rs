@@ -25,7 +25,7 @@ pub enum MoveRefusal {
     WouldExpire,
     #[error("other people have taken part in this thread, so only the channel's creator or an admin can move it")]
     OfOthers,
-    #[error("only an admin moves the messages of other people {0}")]
+    #[error("only an admin can move the messages of other people {0}")]
     NeedsAdmin(AudienceChange),
     #[error("this moves the messages of other people {0}; confirm the move")]
     NeedsConfirmation(AudienceChange),

@@ -72,7 +72,7 @@ pub enum OldRule {
     /// The old program ignores the marks of `lockstep abort-write`.
     NoAbortMarks,
 
-    /// An open alert does not ring again for news, at a handover, or after a ring that no device has taken.
+    /// An open alert does not ring again for an update, at a handover, or after a ring that no device has taken.
     AlertsRingOnce,
     /// The pages of all people have one limit.
     NoPageQuotas,
@@ -82,7 +82,7 @@ pub enum OldRule {
     NoOnCallAudit,
     /// A deactivation by SCIM destroys the role, the password and the tokens at once.
     NoWithheldAccess,
-    /// Nobody is told of a lost device, of a password link, or of its use.
+    /// Nobody is notified of a lost device, of a password link, or of its use.
     NoAccountNotices,
     /// The notice of a returned message waits until that message was due.
     NoticeWaitsForDueTime,

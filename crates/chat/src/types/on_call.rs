@@ -119,7 +119,7 @@ impl OnCallAct {
 pub enum OnCallRefusal {
     #[error("there is no such on-call team; check its name, or ask to be added to its channel")]
     TeamNotFound,
-    #[error("there is no such source of alerts; copy its address or key from its on-call team again")]
+    #[error("there is no such alert source; copy its URL or key from its on-call team again")]
     SourceNotFound,
     #[error("there is no such alert; check its id, or ask to be added to its channel")]
     AlertNotFound,
@@ -136,7 +136,7 @@ pub enum OnCallRefusal {
     InUse,
     #[error("only admins and the members of this on-call team may do this; ask one of them")]
     NotInTeam,
-    #[error("{0} cannot be rung: that needs an active person who is no guest and sees the team's channel")]
+    #[error("{0} cannot be paged: that needs an active person who is not a guest and can see the team's channel")]
     CannotRing(UserName),
     /// The text names the rule.
     #[error("{0}")]

@@ -47,15 +47,15 @@ tagged! {
 pub enum PasskeyRefusal {
     #[error("passkeys need HTTPS and a host name; an operator sets both in `gateway.url`")]
     NoHost,
-    #[error("only a browser's session can add a passkey; sign in on the web page")]
+    #[error("only a browser session can add a passkey; sign in to the web app")]
     NoSession,
-    #[error("this team allows your account no passkey; sign in as usual, or ask an admin")]
+    #[error("this team does not allow passkeys for your account; sign in as usual, or ask an admin")]
     Off,
     #[error("this passkey belongs to no account here, or was removed; sign in another way")]
     Unknown,
-    #[error("the answer of this passkey is invalid; try again, or use another passkey")]
+    #[error("the response of this passkey is invalid; try again, or use another passkey")]
     Invalid,
-    #[error("passkeys work only at the names of this team and its machines; open the team's address")]
+    #[error("passkeys work only at the host names of this team and its machines; open the team's URL")]
     OtherSite,
     #[error("this passkey has not verified you; give the device a PIN, a fingerprint or a screen lock")]
     Unverified,
@@ -63,9 +63,9 @@ pub enum PasskeyRefusal {
     Copied,
     #[error("you have added this passkey already; use it to sign in")]
     Duplicate,
-    #[error("this request for a passkey is used, or older than 5 minutes; begin again")]
+    #[error("this passkey request was already used, or is older than 5 minutes; begin again")]
     ChallengeEnded,
-    #[error("your passkey works only while the provider is down, and it answers now; use single sign-on")]
+    #[error("your passkey works only while the provider is down, and it is reachable now; use single sign-on")]
     ProviderUp,
     #[error("your passkey needs a sign-in at the provider within the last 30 days; sign in there, or ask an admin")]
     SignOnTooOld,

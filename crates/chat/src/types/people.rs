@@ -57,7 +57,7 @@ pub enum PeopleRefusal {
     Managed(UserName),
     #[error("there is no group {0}")]
     GroupNotFound(UserName),
-    #[error("a person or a group has or had the handle {0}; choose another handle")]
+    #[error("a person or a group has or had the name {0}; choose another name")]
     HandleTaken(UserName),
     #[error("a team has at most 2,000 groups; remove a group first")]
     TooManyGroups,
@@ -69,23 +69,24 @@ pub enum PeopleRefusal {
     TooManyChannels,
     #[error("{0} is a guest, and a guest cannot be a bot; make this user a member first")]
     GuestAsBot(UserName),
-    #[error("nothing of {0} is withheld, or its week is over; make a password link, and give the role again")]
+    #[error("{0} has no withheld access, or it expired after a week; create a password link, and grant the role again")]
     NothingWithheld(UserName),
     #[error("{0} is still inactive; first activate this person in the company's directory")]
     StillInactive(UserName),
     #[error(
-        "{0} signs in with the password of LDAP; block {0} here, repeat this, change that password in LDAP, and unblock {0}"
+        "{0} signs in with an LDAP password; block {0} here, repeat this, change that password in LDAP, and unblock {0}"
     )]
     PasswordOfLdap(UserName),
-    #[error("an account with this name waits for its person; ask an admin for your own link")]
+    #[error("an account with this name exists, but its owner has not joined yet; ask an admin for your own link")]
     UnusedAccount,
     #[error(
-        "{0} is suspended or removed; if this is the same person, bring the account back first, and otherwise choose another username"
+        "{0} is suspended or removed; if this is the same person, bring the account back first, and otherwise choose \
+         another username"
     )]
     Closed(UserName),
     #[error("{0} is neither suspended nor removed")]
     NotSuspended(UserName),
-    #[error("nobody waits for the account {0}, and it needs no confirmation")]
+    #[error("nobody is waiting for the account {0}, and it needs no confirmation")]
     NobodyWaits(UserName),
 }
 

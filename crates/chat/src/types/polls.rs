@@ -29,7 +29,8 @@ impl NewPoll {
     }
 
     pub(crate) fn allows(&self, chosen: PollVote) -> bool {
-        chosen.places().all(|place| place < self.options.len()) && (self.is_multiple || chosen.places().count() <= 1)
+        chosen.places().all(|position| position < self.options.len())
+            && (self.is_multiple || chosen.places().count() <= 1)
     }
 
     pub(crate) fn bytes(&self) -> usize {
@@ -66,17 +67,17 @@ impl Poll {
         let moved = |count: u32, was: bool, is: bool| count.saturating_add(is.into()).saturating_sub(was.into());
         self.voters = moved(self.voters, !old.is_empty(), !new.is_empty());
 
-        for (place, tally) in self.tallies.iter_mut().enumerate() {
-            tally.count = moved(tally.count, old.has(place), new.has(place));
-            if !new.has(place) {
+        for (position, tally) in self.tallies.iter_mut().enumerate() {
+            tally.count = moved(tally.count, old.has(position), new.has(position));
+            if !new.has(position) {
                 tally.faces.retain(|face| face != user);
-            } else if !old.has(place) && !self.terms.is_anonymous && tally.faces.len() < FACES_MAX {
+            } else if !old.has(position) && !self.terms.is_anonymous && tally.faces.len() < FACES_MAX {
                 tally.faces.push(user.clone());
             }
         }
     }
 
-    /// Returns whether the poll showed the user. The counts stay, because their change would tell an anonymous vote.
+    /// Returns whether the poll showed the user. The counts stay, because their change would reveal an anonymous vote.
     pub(crate) fn remove_face(&mut self, user: &UserName) -> bool {
         let was_shown = self.tallies.iter().any(|tally| tally.faces.contains(user));
         for tally in &mut self.tallies {
@@ -93,27 +94,27 @@ impl Poll {
     }
 }
 
-/// The options that one user has chosen: a bit for each place in the list.
+/// The options that one user has chosen: a bit for each position in the list.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct PollVote(pub u16);
 
 impl PollVote {
-    /// `None` if no poll has one of these places.
+    /// `None` if no poll has one of these positions.
     pub fn of(places: &[usize]) -> Option<Self> {
-        let fits = places.iter().all(|place| *place < POLL_OPTIONS_MAX);
-        fits.then(|| Self(places.iter().fold(0, |bits, place| bits | (1_u16 << *place))))
+        let fits = places.iter().all(|position| *position < POLL_OPTIONS_MAX);
+        fits.then(|| Self(places.iter().fold(0, |bits, position| bits | (1_u16 << *position))))
     }
 
     pub fn places(self) -> impl Iterator<Item = usize> {
-        (0..u16::BITS as usize).filter(move |place| self.has(*place))
+        (0..u16::BITS as usize).filter(move |position| self.has(*position))
     }
 
     pub fn is_empty(self) -> bool {
         self.0 == 0
     }
 
-    fn has(self, place: usize) -> bool {
-        place < u16::BITS as usize && (self.0 >> place) & 1 == 1
+    fn has(self, position: usize) -> bool {
+        position < u16::BITS as usize && (self.0 >> position) & 1 == 1
     }
 }
 
@@ -134,7 +135,7 @@ pub enum PollRefusal {
     Combined,
     #[error("a vote names options of the poll, counted from 0; name only one, unless the poll allows several")]
     Choice,
-    #[error("anonymous polls need a closed cluster; an operator closes it with `lockstep auth on`")]
+    #[error("anonymous polls need a cluster with accounts; an operator turns them on with `lockstep auth on`")]
     ClusterOpen,
 }
 

@@ -27,16 +27,16 @@ pub enum Refusal {
     TooManyStars(Timestamp),
     #[error("channel {0} has messages, and only an empty channel can be removed")]
     ChannelNotEmpty(ChannelName),
-    #[error("sign in, or send a token that is valid")]
+    #[error("sign in, or send a valid token")]
     Unauthenticated,
     #[error("only an admin may do this")]
     AdminNeeded,
     /// The token may only read, or only post.
-    #[error("this token does not allow it; use another one")]
+    #[error("the scope of this token does not allow this request; use another token")]
     TokenTooWeak,
     #[error("there is no user {0}")]
     UserNotFound(UserName),
-    #[error("there is a user {0} already; choose another handle")]
+    #[error("there is a user {0} already; choose another username")]
     UserExists(UserName),
     /// Without this user, nobody could manage accounts.
     #[error("{0} is the last admin; add another one first")]
@@ -46,9 +46,9 @@ pub enum Refusal {
     #[error("channel {0} is archived; an admin can change that")]
     ChannelArchived(ChannelName),
     /// The cluster requires no authentication, so anybody could read private conversations.
-    #[error("private conversations need a closed cluster; an operator closes it with `lockstep auth on`")]
+    #[error("private conversations need a cluster with accounts; an operator turns them on with `lockstep auth on`")]
     ClusterOpen,
-    #[error("the members of a direct conversation never change; begin another one")]
+    #[error("the members of a direct conversation never change; start another one")]
     MembersFixed,
     #[error("there is no token {0}; it may be revoked already")]
     TokenNotFound(TokenId),
@@ -86,11 +86,12 @@ pub enum Refusal {
     #[error("message {0} already has the requested state")]
     NothingToChange(Timestamp),
     #[error(
-        "{0} cannot be added: a user has at most 10,000 conversations, 1,000 public and 1,000 private channels by others, and \
-         1,000 group conversations that you began; use an existing conversation, or ask this user to leave some"
+        "{0} cannot be added: a user has at most 10,000 conversations, 1,000 public and 1,000 private channels by \
+         others, and 1,000 group conversations that you began; use an existing conversation, or ask this user to \
+         leave some"
     )]
     TooManyConversations(UserName),
-    #[error("the handle {0} stands for the command line in the audit log; choose another handle")]
+    #[error("the username {0} stands for the command line in the audit log; choose another username")]
     HandleReserved(UserName),
     /// A gateway repeats the request with the key, so clients do not see this refusal.
     #[error("{name} is another name of the channel {key}; write {key}")]
@@ -104,17 +105,17 @@ pub enum Refusal {
     /// Only gateways see this refusal.
     #[error("another gateway has taken the lease")]
     LeaseLost,
-    #[error("another account has this e-mail address; remove it there, or choose another one")]
+    #[error("another account has this email address; remove it there, or choose another one")]
     EmailTaken,
-    #[error("the account has asked for another address since this link was sent; use the newest mail")]
+    #[error("the account has requested another email address since this link was sent; use the newest email")]
     EmailNotRequested,
-    #[error("{0} has no e-mail address; pass the link on yourself")]
+    #[error("{0} has no email address; pass the link on yourself")]
     NoEmail(UserName),
-    #[error("{0} has signed in before, so only this user or an operator can set the address")]
+    #[error("{0} has signed in before, so only this user or an operator can set the email address")]
     AccountInUse(UserName),
-    #[error("too many such mails were asked for lately; try again in 20 minutes")]
+    #[error("too many emails of this kind were requested recently; try again in 20 minutes")]
     TooManyMails,
-    #[error("this join link has ended, is used up, or is not complete; ask an admin for a new one")]
+    #[error("this join link has expired, was revoked, is used up, or is incomplete; ask an admin for a new one")]
     JoinLinkEnded,
     #[error("{0}")]
     SignIn(SignInRefusal),
@@ -126,19 +127,20 @@ pub enum Refusal {
     CommandTaken(Label),
     #[error("a team has at most 100 apps; remove one first")]
     TooManyApps,
-    #[error("this user has posted to 10,000 different names of channels; send the id of the channel")]
+    #[error("this user has posted to 10,000 different channel names; send the id of the channel")]
     TooManyNames,
-    #[error("a disk of the server is nearly full, so it takes no files; ask an admin to make room")]
+    #[error("a disk of the server is nearly full, so it accepts no files; ask an admin to free disk space")]
     NoRoomForFiles,
     #[error(
-        "the disks of the server are full, so it takes no messages; ask an admin to make room, and send this again"
+        "the disks of the server are full, so it accepts no messages; ask an admin to free disk space, and send this \
+         again"
     )]
     NoRoomForTexts,
     /// A gateway sends the file to the other data nodes, and tries again. Clients see this only if that keeps failing.
     #[error("file {0} has not reached every data node; send the upload again")]
     FileNotCopied(FileId),
     #[error(
-        "no data node or bucket that answers has an intact copy of file {0}; try again later, or see `lockstep status`"
+        "no reachable data node or bucket has an intact copy of file {0}; try again later, or see `lockstep status`"
     )]
     FileUnreadable(FileId),
     #[error("{0}")]
@@ -175,12 +177,13 @@ pub enum Refusal {
     PrivateTitle { name: ChannelName, private: ChannelName },
     /// Also returned if the caller may not see the channel.
     #[error(
-        "there is no channel {0}, and with accounts a post creates none; check the name, or create the channel with \
-         `lockstep channels --create {0}`"
+        "there is no channel {0}, and in a cluster with accounts a post creates none; check the name, or create the \
+         channel with `lockstep channels --create {0}`"
     )]
     NotCreated(ChannelName),
     #[error(
-        "the name {0} belongs to a deleted channel; an admin can restore that channel, and `lockstep erase` frees its name"
+        "the name {0} belongs to a deleted channel; an admin can restore that channel, and `lockstep erase` frees its \
+         name"
     )]
     NameOfDeletedChannel(ChannelName),
     #[error("{0}")]
@@ -202,7 +205,7 @@ pub enum ChannelUse {
     #[error("this is a default channel of the group @{0}; an admin must take it off that list first")]
     GroupDefault(UserName),
     #[error(
-        "@{0} has a webhook for this channel, and only members post to a private one; add @{0} to the channel, or \
+        "@{0} has a webhook for this channel, and only members can post to a private one; add @{0} to the channel, or \
          revoke the webhook"
     )]
     WebhookOfOutsider(UserName),
@@ -229,17 +232,17 @@ pub enum Kept {
     Drafts,
     #[error("a team has at most 5,000 custom emoji; remove some first")]
     Emoji,
-    #[error("a member adds at most 500 custom emoji; remove some of yours, or ask an admin to add this one")]
+    #[error("a member can add at most 500 custom emoji; remove some of yours, or ask an admin to add this one")]
     OwnEmoji,
-    #[error("an account streams at most 1,000 messages at a time; finish some first")]
+    #[error("an account can stream at most 1,000 messages at a time; finish some first")]
     Streams,
     #[error("a conversation has at most 30 bookmarks; remove one first")]
     Bookmarks,
     #[error("a poll has at most 10,000 voters; ask its author for a second poll")]
     Voters,
-    #[error("a member makes at most 1,000 channels private; ask an admin to do it")]
+    #[error("a member can make at most 1,000 channels private; ask an admin to do it")]
     MadePrivate,
-    #[error("at most 200 people follow all threads of a channel; follow single threads instead")]
+    #[error("at most 200 people can follow all threads of a channel; follow single threads instead")]
     ThreadFollowers,
 }
 

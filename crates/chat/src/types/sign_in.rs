@@ -45,44 +45,52 @@ pub enum SignInRefusal {
     NotConnected,
     #[error("you are in no domain or group that this team allows; use another account, or ask for an invitation")]
     NotAllowed,
-    #[error("the provider has not verified your e-mail address; verify it there, or ask an admin for an invitation")]
+    #[error("the provider has not verified your email address; verify it there, or ask an admin for an invitation")]
     Unverified,
     #[error("your account is suspended, or was removed from this team; ask an admin to bring it back")]
     Removed,
     #[error(
-        "the account with your address has a second factor; connect it in its settings, or ask an admin for a link"
+        "the account with your email address uses two-factor authentication; connect it in its settings, or ask an \
+         admin for a link"
     )]
     Protected,
-    #[error("the account with your address belongs to another user of the provider; ask an admin for a link")]
+    #[error("the account with your email address belongs to another user of the provider; ask an admin for a link")]
     AddressTaken,
     #[error("you are already {0} in this team; sign in as {0}, or ask an admin to remove that account first")]
     OtherAccount(UserName),
-    #[error("this sign-in began in another browser, at another address, or over 15 minutes ago; begin again")]
+    #[error("this sign-in began in another browser, at another URL, or over 15 minutes ago; begin again")]
     Stale,
     #[error("this needs a sign-in within the last 10 minutes; sign in again, and repeat it")]
     NotRecent,
     #[error("this account has a second factor; send a one-time code or a recovery code in the field `one_time_code`")]
     CodeNeeded,
     #[error(
-        "this team requires a second factor; set it up on the web page, or send `factor_secret` and `one_time_code`"
+        "this team requires two-factor authentication; set it up in the web app, or send `factor_secret` and \
+         `one_time_code`"
     )]
     FactorNeeded,
     #[error("this code is wrong; check your device's clock, and type the current code")]
     WrongCode,
-    #[error("this recovery code is wrong or used; try another one, or ask an admin to reset your second factor")]
+    #[error(
+        "this recovery code is wrong or used; try another one, or ask an admin to reset your two-factor authentication"
+    )]
     WrongRecovery,
     #[error("this code was used already; wait for the next one")]
     CodeUsed,
     #[error("too many codes were wrong; try again in {} min, or use a recovery code", seconds.div_ceil(60))]
     Paused { seconds: u64 },
-    #[error("this account has no second factor; its user can set one up in the settings")]
+    #[error("this account does not use two-factor authentication; its user can set it up in the settings")]
     NoFactor,
-    #[error("this account has a second factor already; turn that one off first")]
+    #[error("this account already uses two-factor authentication; turn it off first")]
     HasFactor,
-    #[error("an account was made for your address; open your invitation link, or connect the account in its settings")]
+    #[error(
+        "an account was created for your email address; open your invitation link, or connect the account in its \
+         settings"
+    )]
     Invited,
     #[error(
-        "you are in no domain or group that this team allows; ask an admin to add you to one, or to invite you as a guest"
+        "you are in no domain or group that this team allows; ask an admin to add you to one, or to invite you as a \
+         guest"
     )]
     NoGuest,
     #[error("{0}")]
@@ -93,7 +101,7 @@ pub enum SignInRefusal {
     Unconfirmed,
     #[error("a token cannot create another token; create it in the web app, or with `lockstep token create`")]
     SessionNeeded,
-    #[error("the provider of single sign-on must confirm your account; sign in there, or ask an admin for a link")]
+    #[error("the single sign-on provider must confirm your account; sign in there, or ask an admin for a link")]
     ProviderNeeded,
 }
 

@@ -149,14 +149,14 @@ fn start(port: Port, on_thread: Box<dyn FnOnce() + Send>, configure: Configure) 
     // After the death of a gateway, all its clients come at once. The kernel lowers this to `net.core.somaxconn`.
     socket2::SockRef::from(&port.listener).listen(i32::from(u16::MAX))?;
     let (stop, stop_requested) = oneshot::channel();
-    let (tell, stopped) = oneshot::channel();
+    let (report_stop, stopped) = oneshot::channel();
     Arbiter::new().spawn_fn(move || {
         on_thread();
         actix_rt::spawn(async move {
             if let Err(error) = serve_here(port, configure, stop_requested).await {
                 log::error!("a port closed after an error: {error}");
             }
-            let _ = tell.send(()); // The handle may have been dropped.
+            let _ = report_stop.send(()); // The handle may have been dropped.
             Arbiter::current().stop();
         });
     });

@@ -2,7 +2,7 @@
 //!
 //! The framework parses all pipelined requests that it has read, and each takes about 200 times its size. It also
 //! buffers answers without a body beyond any limit. So the next head is passed on only when the last request has begun,
-//! and while the client reads its answers. The framework's own parser tells how long a body is.
+//! and while the client reads its answers. The framework's own parser determines how long a body is.
 //!
 //! The framework also queues each chunk of a body, and limits only their bytes. So tiny chunks have a limit here.
 //!

@@ -1,9 +1,9 @@
 //! Lets calls pass through the client port, for networks that allow no other.
 //!
-//! While a media process runs, the first byte of a new connection tells ICE from TLS and HTTP. A connection with ICE is
-//! copied to and from that process, which answers only those that know a session's password. At most 32 copies wait for
-//! their first answer, and a further one closes the oldest. An answered copy counts as a stream. It ends with either of
-//! its sides, or with the port.
+//! While a media process runs, the first byte of a new connection distinguishes ICE from TLS and HTTP. A connection
+//! with ICE is copied to and from that process, which answers only those that know a session's password. At most 32
+//! copies wait for their first answer, and a further one closes the oldest. An answered copy counts as a stream. It
+//! ends with either of its sides, or with the port.
 
 use super::connection::Connection;
 use socket2::SockRef;

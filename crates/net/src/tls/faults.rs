@@ -45,7 +45,7 @@ pub fn of_own_certificate(error: &io::Error) -> Option<String> {
 pub fn of_certificate(error: &Error) -> String {
     let Error::InvalidCertificate(fault) = error else { return error.to_string() };
     match fault {
-        // All authorities of `lockstep init` have the same name, so only the signature tells them apart.
+        // All certificate authorities of `lockstep init` have the same name, so only the signature distinguishes them.
         CertificateError::UnknownIssuer | CertificateError::BadSignature => {
             "the certificate is not signed by an authority in `cluster.tls_authority`. All processes need \
              certificates of one authority. A machine that was removed from its cluster must join again with an \

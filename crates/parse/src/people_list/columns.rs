@@ -1,4 +1,15 @@
-//! Chooses the cells of a row that give the person's name, handle and address.
+//! Chooses the cells of a row that give the person's name, username and email address.
+//!
+//! - The name is the full name, or else all of its parts. Chinese, Japanese and Korean names begin with the family
+//!   name.
+//! - The email address is in the first filled column with a heading such as `Email` or `Work email`. Without such a
+//!   heading, it is in the only column of addresses, unless that column's heading resembles `Manager`. Beside a
+//!   username, only the best column with such a heading counts. A row whose only address is in an ignored column gets
+//!   an error.
+//! - A status column, such as `Employee Status`, `accountEnabled` or `Is Deleted`, must be empty or say that the person
+//!   is active. Any other value leaves the row out, and the preview asks the admin to check it.
+//! - `Guest` under `Status` or `userType`, or `True` under `is_guest`, leaves the row out, because a list creates
+//!   members.
 
 use super::cells::{self, Row, Word};
 use super::headings::Heading;

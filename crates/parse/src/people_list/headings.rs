@@ -1,4 +1,4 @@
-//! Tells what a heading means. Headings are compared without case, accents, blanks and punctuation.
+//! Determines what a heading means. Headings are compared without case, accents, blanks and punctuation.
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Heading {
@@ -21,7 +21,7 @@ pub(super) enum Heading {
     /// Holds the address of somebody else, or a remark.
     Foreign,
     Status,
-    /// Tells members from guests.
+    /// Distinguishes members from guests.
     Kind,
     Enabled,
     /// A flag or a date that marks a person who has left, or a bot.

@@ -1,4 +1,5 @@
-//! Finds a table's headings and its separator, and refuses the rows whose cells may be in the wrong columns.
+//! Finds a table's headings and its separator, and refuses the rows whose cells may be in the wrong columns. A title
+//! line above the headings is skipped.
 
 use super::cells::{self, Row};
 use super::columns::Columns;

@@ -31,9 +31,9 @@ const CHUNK_TIMEOUT: Duration = Duration::from_secs(60);
 pub(super) enum Incomplete {
     #[error("the disk has no room for files")]
     NoRoom,
-    #[error("no replica has one of its pieces intact")]
+    #[error("one of its chunks is not intact on any replica")]
     Lost,
-    #[error("no data node that answers has one of its pieces")]
+    #[error("one of its chunks is not on any reachable data node")]
     Unavailable,
     #[error(transparent)]
     Disk(#[from] io::Error),

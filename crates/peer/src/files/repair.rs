@@ -101,7 +101,7 @@ impl Keeper {
     async fn fetch_file(&self, manifest: &Manifest) -> Result<(), Incomplete> {
         let view = self.node.view();
         let sources = Vec::from_iter(view.iter().flat_map(|view| view.replica_peers()).map(|peer| peer.address));
-        // A confirmed file is worth more than a new one, so it may take the room that uploads leave.
+        // A confirmed file is worth more than a new one, so it may take the space that uploads leave.
         let is_lost = match self.complete(manifest, &sources, DiskLevel::NoTexts).await {
             Err(Incomplete::Lost) => true,
             completed => completed.map(|()| false)?,

@@ -1,4 +1,4 @@
-//! Tells the primary of a disk that fills up.
+//! Notifies the primary of a disk that fills up.
 //!
 //! A secondary repeats its report once an interval, and the primary forgets a report after the heartbeat timeout. So a
 //! lost message or a new primary needs no rule, and a disk with enough free space costs no message.

@@ -185,7 +185,7 @@ impl Coordinator {
             return;
         }
         out.log(format!("is primary of view {} no more: {reason}", self.view_number()));
-        // Tell this before any lock is released. A waiter, above all a join, must not treat this node as primary.
+        // Announce this before any lock is released. A waiter, above all a join, must not treat this node as primary.
         out.notify(Note::NotServing { view: self.view_number(), can_lead: false });
         self.unlogged.interrupted(self.oldest_sent_at());
         self.stop_leading(out);

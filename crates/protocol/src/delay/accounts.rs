@@ -6,7 +6,7 @@ use super::{OwnDelays, Part, Slowness};
 use crate::ids::{Millis, Peer};
 use crate::machine::Timing;
 
-/// Each window takes this share off an account. So it loses 63 % in as many windows.
+/// Each window takes this fraction off an account. So it loses 63 % in as many windows.
 pub(super) const FADE_WINDOWS: u64 = 20;
 /// An account says nothing about the present after this many windows without a delay.
 const CURRENT_WINDOWS: u64 = 5;

@@ -160,9 +160,9 @@ impl Meter {
         self.fade(now);
         let measure = from.voter.node().and_then(|id| self.nodes.get_mut(&id));
         let Some(measure) = measure.filter(|measure| measure.peer.incarnation == from.incarnation) else { return };
-        let is_news =
+        let has_changed =
             Some(sent_at) > measure.answered.map(|(sent_at, _)| sent_at) && Some(sent_at) <= measure.pinged_at;
-        if !is_news {
+        if !has_changed {
             return;
         }
         measure.best_link_ms = best_link_ms;

@@ -10,8 +10,8 @@ use crate::storage::Recovered;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// How many committed hashes are kept, to tell a repeated message from a wrong one. For an older entry, a `Prepare`
-/// gets `StaleAttempt` and a `Commit` no answer. Its sender no longer waits.
+/// How many committed hashes are kept, to distinguish a repeated message from a wrong one. For an older entry, a
+/// `Prepare` gets `StaleAttempt` and a `Commit` no answer. Its sender no longer waits.
 const RECENT_MAX: usize = 64;
 
 /// A slot in doubt: its entry is in the log, but this node does not know yet whether it is committed.

@@ -124,7 +124,9 @@ pub enum AbortError {
     Storage(#[from] StorageError),
     #[error("this data directory never was in a cluster. Name the settings of a data node that was")]
     NoCluster,
-    #[error("entry {0} panics outside of any write, so no abort helps. Report the bug, and install a mended program")]
+    #[error(
+        "entry {0} panics outside of any write, so no abort helps. Report the bug, and install a release that fixes it"
+    )]
     NoOperation(Index),
     #[error("entry {0} panics, but its cluster version is too old for an abort. Start the previous release again")]
     OldVersion(Index),

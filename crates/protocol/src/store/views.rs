@@ -95,8 +95,8 @@ pub(super) mod tests {
         enter(&mut disk, Batch::ViewStats(vec![stats(9, 1_000)]));
         let kept = last(&disk, usize::MAX).expect("reads");
         assert_eq!((kept.len(), kept[0].view), (VIEWS_MAX, ViewNumber(3)), "what went does not come back");
-        let told: Vec<_> = kept.iter().filter_map(|change| Some((change.view.0, change.stall_ms()?))).collect();
-        assert_eq!(told, [(9, 8)], "the first word counts");
+        let stalls: Vec<_> = kept.iter().filter_map(|change| Some((change.view.0, change.stall_ms()?))).collect();
+        assert_eq!(stalls, [(9, 8)], "the first word counts");
         let newest = last(&disk, 2).expect("reads");
         assert_eq!(newest.iter().map(|change| change.view.0).collect::<Vec<_>>(), [1_001, 1_002]);
         assert!(last(&disk, 0).expect("reads").is_empty());

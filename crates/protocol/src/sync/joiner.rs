@@ -232,8 +232,8 @@ impl Joiner {
     // Views.
 
     pub fn on_view(&mut self, now: Now, view: &Arc<View>, out: &mut Effects) {
-        let is_news = self.view.as_ref().is_none_or(|known| known.number < view.number);
-        if !is_news || self.setup.me.voter.node().is_none() {
+        let is_newer = self.view.as_ref().is_none_or(|known| known.number < view.number);
+        if !is_newer || self.setup.me.voter.node().is_none() {
             return;
         }
         self.view = Some(view.clone());
@@ -590,7 +590,7 @@ impl Joiner {
         self.enter(now, Phase::Writing { write, end, last: given.last }, out);
     }
 
-    /// Tells the replica machine first: once `EndSync` is out, a view may list this node and ask for its vote.
+    /// Notifies the replica machine first: once `EndSync` is out, a view may list this node and ask for its vote.
     fn send_end_sync(&mut self, now: Now, out: &mut Effects) {
         assert!(!self.needs_snapshot, "a join ends only with a whole store (R-21)");
         if self.has_backlog {

@@ -1,11 +1,11 @@
-//! The model of a group's members: which of them are news, and which a request ends.
+//! The model of a group's members: which of them are updates, and which a request ends.
 //!
 //! Not here: lists that are not whole. The store's own tests cover them.
 
 use lockstep_chat::{Feature, GroupMember, Roster, Severity, Timestamp};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A start or an end, if the sender tells it.
+/// A start or an end, if the sender reports it.
 pub(super) type Time = Option<Timestamp>;
 
 #[derive(Clone, Debug, Default)]

@@ -40,7 +40,7 @@ impl Team {
         need(if source == Source::Admin { self.is_free(&new.handle) } else { self.group_from(new).is_none() })?;
 
         let key = self.numbered(&new.handle)?;
-        let place = self.groups.partition_point(|group| group.handles[0] < key);
+        let index = self.groups.partition_point(|group| group.handles[0] < key);
         let group = Group {
             handles: vec![key],
             source,
@@ -52,18 +52,18 @@ impl Team {
             new_channels: Vec::new(),
             changed_at: Timestamp(0),
         };
-        self.groups.insert(place, group);
+        self.groups.insert(index, group);
         Some(())
     }
 
     pub(super) fn change_group(&mut self, at: Timestamp, changed: &ChangeGroup) -> Option<()> {
-        let place = self.group_named(&changed.group)?;
-        let group = &mut self.groups[place];
+        let index = self.group_named(&changed.group)?;
+        let group = &mut self.groups[index];
         let is_source = group.source == changed.source;
         match &*changed.change {
             GroupChange::Handle(handle) => {
                 need(group.handles.contains(handle) || self.is_free(handle))?;
-                self.groups[place].handles.push(handle.clone());
+                self.groups[index].handles.push(handle.clone());
             }
             GroupChange::Channels(names) => {
                 group.new_channels.extend(names.iter().filter(|name| !group.channels.contains(name)).cloned());
@@ -77,7 +77,7 @@ impl Team {
                 group.role = *role;
                 group.changed_at = at;
             }
-            GroupChange::Renew(users) => users.iter().try_for_each(|user| self.renew(place, user))?,
+            GroupChange::Renew(users) => users.iter().try_for_each(|user| self.renew(index, user))?,
             GroupChange::Renewed(last) if *last == group.changed_at => {
                 group.has_new_role = false;
                 group.new_channels.clear();
@@ -87,17 +87,17 @@ impl Team {
             GroupChange::Join(users) => {
                 for user in users {
                     need(is_source && (!self.people.get(user)?.is_disabled || changed.source != Source::Admin))?;
-                    self.join(place, user)?;
+                    self.join(index, user)?;
                 }
             }
             GroupChange::Leave(users) => {
                 need(is_source)?;
-                users.iter().try_for_each(|user| self.leave(place, user))?;
+                users.iter().try_for_each(|user| self.leave(index, user))?;
             }
             GroupChange::Remove => {
                 need(is_source || group.source == Source::Provider)?;
-                group.members.clone().iter().try_for_each(|user| self.leave(place, user))?;
-                self.groups.remove(place);
+                group.members.clone().iter().try_for_each(|user| self.leave(index, user))?;
+                self.groups.remove(index);
             }
             GroupChange::Release => unreachable!("`covers` leaves it out"),
         }
@@ -111,33 +111,33 @@ impl Team {
                 self.join(self.group_from(new)?, user)?;
             }
         }
-        for place in 0..self.groups.len() {
-            let is_claimed = groups.iter().any(|new| self.group_from(new) == Some(place));
-            if self.groups[place].source == Source::Provider && !is_claimed {
-                self.leave(place, user)?;
+        for index in 0..self.groups.len() {
+            let is_claimed = groups.iter().any(|new| self.group_from(new) == Some(index));
+            if self.groups[index].source == Source::Provider && !is_claimed {
+                self.leave(index, user)?;
             }
         }
         Some(())
     }
 
-    fn join(&mut self, place: usize, user: &UserName) -> Option<()> {
-        if self.groups[place].members.insert(user.clone()) {
-            self.follow_group(&self.groups[place].clone(), user)?;
+    fn join(&mut self, index: usize, user: &UserName) -> Option<()> {
+        if self.groups[index].members.insert(user.clone()) {
+            self.follow_group(&self.groups[index].clone(), user)?;
         }
         Some(())
     }
 
     /// A guest stays a guest.
-    fn leave(&mut self, place: usize, user: &UserName) -> Option<()> {
-        let group = &mut self.groups[place];
+    fn leave(&mut self, index: usize, user: &UserName) -> Option<()> {
+        let group = &mut self.groups[index];
         if group.members.remove(user) && group.role == Some(GroupRole::Admin) {
             self.settle_admin(user)?;
         }
         Some(())
     }
 
-    fn renew(&mut self, place: usize, user: &UserName) -> Option<()> {
-        let group = self.groups[place].clone();
+    fn renew(&mut self, index: usize, user: &UserName) -> Option<()> {
+        let group = self.groups[index].clone();
         if !group.members.contains(user) || !self.is_active(user) {
             return Some(());
         }

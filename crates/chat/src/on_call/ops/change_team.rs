@@ -57,7 +57,7 @@ pub enum OnCallChange {
     RemoveSource(SourceId),
     /// Only for admins, who need not see the channel. `ops/rules.rs` refuses it while an alert is open.
     Remove,
-    /// `None` lets an acknowledgement last until there is news.
+    /// `None` lets an acknowledgement last until there is an update.
     AcknowledgedS(Option<u32>),
     RingsOnlyHigh {
         id: SourceId,

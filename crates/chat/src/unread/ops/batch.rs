@@ -71,12 +71,12 @@ tagged! {
     #[derive(Clone, Debug, Default, PartialEq, Eq)]
     pub struct StoredMoves;
     At(at: Timestamp),
-    /// By the place in `StorePositions::moves`.
+    /// By the index in `StorePositions::moves`.
     Exceptions(exceptions: BTreeMap<usize, MoveResult>) = BTreeMap::new(),
 }
 
 impl StoredMoves {
-    /// The result of the move to `id` at this place.
+    /// The result of the move to `id` at this position.
     pub fn result_of(&self, place: usize, id: Timestamp) -> MoveResult {
         self.exceptions.get(&place).copied().unwrap_or(MoveResult::usual(id, self.at))
     }
