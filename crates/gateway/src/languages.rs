@@ -1,4 +1,4 @@
-//! The texts of pushes and mails in each language. They lie in the page's files of translations.
+//! The texts of pushes and emails in each language. They are in the web app's translation files.
 //!
 //! The English text is the key. `deno task texts` finds each call of `text` and `plural` on a variable named `language`.
 
@@ -97,11 +97,11 @@ impl Language {
 
 /// Replaces the placeholders in one pass, so that a name such as `{team}` stays as it is.
 fn filled(text: &str, values: Values<'_>) -> String {
-    let mut pieces = text.split('{');
-    let mut result = pieces.next().unwrap_or_default().to_owned();
-    for piece in pieces {
+    let mut parts = text.split('{');
+    let mut result = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
         let known = |(name, rest)| Some([values.iter().find(|(known, _)| *known == name)?.1, rest]);
-        result.extend(piece.split_once('}').and_then(known).unwrap_or(["{", piece]));
+        result.extend(part.split_once('}').and_then(known).unwrap_or(["{", part]));
     }
     result
 }

@@ -22,8 +22,8 @@
 //! | [`single_sign_on`] | the provider's client, and the team's rules for its claims |
 //! | [`provisioning`] | people and groups from SCIM, LDAP and the provider's claim |
 //! | [`maintenance`] | the team's settings, its backups, its machines and their problems |
-//! | [`outgoing`] | the settings, keys and formats of pushes and mails |
-//! | [`languages`] | the texts of pushes and mails in each language |
+//! | [`outgoing`] | the settings, keys and formats of pushes and emails |
+//! | [`languages`] | the texts of pushes and emails in each language |
 //! | [`events`] | the feed, and its subscribers |
 //! | [`signals`] | presence and typing, which are never stored |
 //! | `audiences` | the subscribers of each topic |

@@ -84,7 +84,7 @@ pub struct ClientApi {
     pub reset_quotas: Quotas<Option<IpNet>>,
     /// The code of a mail needs no sign-in, and outlasts its account.
     pub unsubscribe_quotas: Quotas<UserName>,
-    /// For telling the admins that a webhook posts to an archived channel.
+    /// For notifying the admins that a webhook posts to an archived channel.
     pub(crate) webhook_notice_quotas: Quotas<TokenId>,
     /// For interactions, views and ephemeral messages, which reach all gateways. By sender and person.
     pub signal_quotas: Quotas<(UserName, UserName)>,
@@ -156,7 +156,7 @@ impl ClientApi {
         }
     }
 
-    /// Counts a request, over HTTP or on a web socket. Fails if the client is over its rate.
+    /// Counts a request, over HTTP or on a WebSocket. Fails if the client is over its rate.
     pub fn count_request(&self, client: ClientKey, now: Instant) -> Result<(), ApiError> {
         if self.rates.is_on(self.service.has_accounts()) { self.rates.count(client, now) } else { Ok(()) }
     }
@@ -166,7 +166,7 @@ impl ClientApi {
         self.rates.is_on(self.service.has_accounts()).then_some(&self.cpu)
     }
 
-    /// Runs the task of a socket within its client's share of time. Needs an actix thread.
+    /// Runs the task of a socket within its client's CPU quota. Needs an actix thread.
     pub fn spawn_for(&self, client: ClientKey, task: impl Future<Output = ()> + 'static) {
         let share = self.share_of(client);
         // Pinned within the block, the task would take its memory twice.

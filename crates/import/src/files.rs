@@ -32,7 +32,7 @@ enum FileLocation {
 /// An archive, and its files.
 #[derive(Default)]
 pub struct Files {
-    place: Container,
+    container: Container,
     /// By normalized path. If several names give one path, `read` joins the files, and `bytes` takes the first.
     all: BTreeMap<String, Vec<FileLocation>>,
     /// The number of non-system files outside the export, plus 1 if the zip has duplicate names.
@@ -88,7 +88,7 @@ impl Files {
     pub fn open(path: &Path) -> Result<Self, Unreadable> {
         let mut found = Vec::new();
         let mut doubles = 0;
-        let place = if path.is_dir() {
+        let container = if path.is_dir() {
             list(path, "", &mut found).map_err(Unreadable::File)?;
             Container::Folder
         } else {
@@ -118,9 +118,9 @@ impl Files {
             Container::Zip(Box::new(zip))
         };
         found.retain(|(name, _)| !is_of_system(name));
-        let mut files = Self { place, all: BTreeMap::new(), passed_over: doubles };
-        for (name, place) in found {
-            files.all.entry(name).or_insert_with(|| Vec::with_capacity(1)).push(place);
+        let mut files = Self { container, all: BTreeMap::new(), passed_over: doubles };
+        for (name, entry) in found {
+            files.all.entry(name).or_insert_with(|| Vec::with_capacity(1)).push(entry);
         }
         Ok(files)
     }
@@ -139,7 +139,7 @@ impl Files {
 
     /// Reads a file of any size.
     pub(crate) fn stream(&mut self, path: &str) -> Result<Box<dyn Read + '_>, Unreadable> {
-        match (self.all.get(path).and_then(|all| all.first()), &mut self.place) {
+        match (self.all.get(path).and_then(|all| all.first()), &mut self.container) {
             (Some(FileLocation::Index(index)), Container::Zip(zip)) => {
                 let file = zip.by_index(*index)?;
                 let bytes_max = file.size().saturating_add(1);
@@ -179,7 +179,7 @@ impl Files {
 
     /// The unpacked size in bytes. None if there is no such file.
     pub fn size(&self, path: &str) -> Option<u64> {
-        match (self.all.get(path)?.first()?, &self.place) {
+        match (self.all.get(path)?.first()?, &self.container) {
             (FileLocation::Index(index), Container::Zip(zip)) => Some(zip.by_index_data(*index).ok()?.size()),
             (FileLocation::Path(path), _) => Some(fs::metadata(path).ok()?.len()),
             (FileLocation::Index(_), Container::Folder) => None,
@@ -188,13 +188,13 @@ impl Files {
 
     /// None if the file is missing, damaged or too large.
     pub fn bytes(&mut self, path: &str) -> Option<Vec<u8>> {
-        self.place.read(self.all.get(path)?.first()?)
+        self.container.read(self.all.get(path)?.first()?)
     }
 
     /// The text of all files with this path. None if there is no such file, or if one is damaged or too large.
     pub fn read(&mut self, path: &str) -> Option<String> {
         let text = |bytes: Vec<u8>| decode(&bytes, UTF_8).text.into_owned();
-        self.all.get(path)?.iter().map(|file| self.place.read(file).map(text)).collect()
+        self.all.get(path)?.iter().map(|file| self.container.read(file).map(text)).collect()
     }
 }
 

@@ -11,9 +11,9 @@ use std::collections::BTreeMap;
 
 /// The most lines of one kind on the screen.
 const SHOWN_MAX: usize = 20;
-/// The most places that are kept for one reason.
+/// The most locations that are kept for one reason.
 const PLACES_MAX: usize = 1_000;
-/// A place can quote the archive.
+/// A location can quote the archive.
 const PLACE_CHARS_MAX: usize = 2_000;
 
 /// Things that were left out or changed for one reason.
@@ -136,7 +136,7 @@ fn as_instant<S: Serializer>(at: &Option<Timestamp>, serializer: S) -> Result<S:
 }
 
 impl Report {
-    /// Notes a loss at this place of the archive.
+    /// Notes a loss at this location in the archive.
     pub fn lose(&mut self, reason: &str, place: &str) {
         self.lose_many(reason, place, 1);
     }
@@ -226,7 +226,7 @@ impl Report {
             let addresses = self.addresses.get(user).map(|pair| pair.describe(self.program)).unwrap_or_default();
             format!("@{user}{addresses}: --user {theirs}={user} if it is the same person, and else --user {theirs}=NEW-HANDLE")
         });
-        let title = "These handles have accounts here, which would get the messages and the private conversations:";
+        let title = "These usernames have accounts here, which would get the messages and the private conversations:";
         let mut lines = section(title, taken);
         let title = "An earlier release seems to have imported these accounts. Confirm that once with --match-handles:";
         lines.extend(handles(title, &self.earlier_handles));
@@ -244,7 +244,7 @@ impl Report {
             (Mode::Import, false) => "The import is complete, with losses.",
             (Mode::Preview, _) => "Nothing was written. This is a preview of an import into this cluster.",
             (Mode::PreviewWithoutCluster, _) => {
-                "Nothing was written. This is a preview for an empty, closed cluster; --config compares with yours."
+                "Nothing was written. This is a preview for an empty cluster with accounts; --config compares with yours."
             }
         };
         let mut losses: Vec<_> = self.losses.iter().collect();
@@ -261,10 +261,10 @@ impl Report {
         lines.extend(section("Lines of unknown kinds, which were skipped:", unknown));
         lines.extend(section("Other names here:", renamed));
         lines.extend(handles("These accounts existed, and get the messages of their people:", &self.matched_users));
-        lines.extend(handles("Accounts of leavers and guests that are disabled now:", &self.disabled_users));
+        lines.extend(handles("Accounts of former members and guests that are disabled now:", &self.disabled_users));
         let rule = match self.has_guests {
             true => "As guests here, they see only their conversations",
-            false => "Guests need a closed cluster. Enabled, they read every public channel",
+            false => "Guests need a cluster with accounts. If you enable them, they can read every public channel",
         };
         lines.extend(handles(&format!("Guests at {}. {rule}:", self.program), &self.guests));
         let title = format!("Admins and owners at {}. The import makes nobody an admin:", self.program);

@@ -12,16 +12,16 @@ pub enum Unreadable {
     Zip,
     #[error("is {0}, which this command cannot read: unpack it, and import the folder")]
     Packed(&'static str),
-    #[error("is a single JSON file, and no archive: import the folder that has channels.json, or its zip")]
+    #[error("is a single JSON file, not an archive: import the folder that has channels.json, or its zip")]
     Json,
     #[error("{0}. Save it as UTF-8")]
     Encoding(Undecodable),
     #[error(
-        "has a {0} that is empty, cut short or no JSON list. Nothing was written: repair the file, or download the \
+        "has a {0} that is empty, cut short or not a JSON list. Nothing was written: repair the file, or download the \
          export again"
     )]
     List(&'static str),
-    #[error("has only day files that are damaged or no JSON lists. Nothing was written: download the export again")]
+    #[error("has only day files that are damaged or not JSON lists. Nothing was written: download the export again")]
     Days,
     #[error("has no channels.json, but holds a zip: unpack it, and import that zip or its folder")]
     InnerZip,
@@ -55,7 +55,7 @@ pub enum Unreadable {
          JSON object, download the export again"
     )]
     Line(String),
-    #[error("has a format other than version 1, which alone this release reads: upgrade Lockstep")]
+    #[error("has a format other than version 1, the only one that this release reads: upgrade Lockstep")]
     Version,
     #[error("is damaged or cut short after line {0}: {1}. Nothing was written: download it again")]
     Cut(u64, std::io::Error),

@@ -1,6 +1,6 @@
 //! Keeps the access record beside the nightly backups current, so that a restore on a fresh machine lets no leaver in.
 //!
-//! Every gateway looks, because only some may reach the place. Two that write at once do no harm.
+//! Every gateway looks, because only some may reach the backup destination. Two that write at once do no harm.
 //!
 //! The record holds the families of keys that count as access, and the names, topics and members of channels. It is
 //! encoded with postcard and compressed with zstd. The job asks the primary for its digest every four minutes and after
@@ -36,7 +36,7 @@ pub struct AccessRecordJob {
     owed: Option<Owed>,
 }
 
-/// A record that the place lacks.
+/// A record that the destination lacks.
 struct Owed {
     plan: BackupPlan,
     repository: Repository,
@@ -67,7 +67,8 @@ impl Job for AccessRecordJob {
         let Some(record) = read_record(service, access).await? else { return Ok(()) };
 
         let written = repository.put_access(&catalog, &plan.key, seconds(access.at), record).await;
-        written.map_err(|cause| JobError::Failed(format!("no access record reaches {}: {cause}", plan.place)))?;
+        written
+            .map_err(|cause| JobError::Failed(format!("cannot write the access record to {}: {cause}", plan.place)))?;
 
         service.change_metadata(|backups: &mut Backups| backups.access = Some(access)).await?;
         self.looked_at = Some(Instant::now());
@@ -87,7 +88,7 @@ impl AccessRecordJob {
             return Ok(None);
         }
 
-        // The nightly backup reports a place that no machine reaches.
+        // The nightly backup reports a destination that no machine reaches.
         let repository = open(api, &settings, &plan).await.ok();
         // A clock that is behind must not make a record look older than the backup before it.
         let at = now().max(backups.last_at.unwrap_or_default());

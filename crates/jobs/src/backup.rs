@@ -58,7 +58,7 @@ impl Job for BackupJob {
         if stored.settings.backups.is_none() {
             return stored.chores.status(BACKUP); // `serve --backups` makes these.
         }
-        Status::with_last_error(!stored.is_rehearsal, stored.backups.problem.as_ref().map(|(_, trouble)| trouble))
+        Status::with_last_error(!stored.is_rehearsal, stored.backups.problem.as_ref().map(|(_, last_error)| last_error))
     }
 
     async fn is_due(&mut self, api: &ClientApi) -> Result<bool, ServiceError> {
@@ -109,7 +109,7 @@ impl BackupJob {
     async fn claim(&self, owed: Owed, service: &ClientService) -> Result<Option<Attempt>, ServiceError> {
         let Owed { plan, cluster, live } = owed;
         let gateway = self.gateway.as_str();
-        let id = getrandom::u64().map_err(|_| ServiceError::Internal("the system gives no random numbers"))?;
+        let id = getrandom::u64().map_err(|_| ServiceError::Internal("the system's random number generator failed"))?;
 
         let take = |backups: &mut Backups| {
             let is_mine = backups.is_due(&plan, cluster, gateway, now()) && backups.claim((gateway, id), &live, now());
@@ -138,7 +138,8 @@ impl Attempt {
         }
     }
 
-    /// A thread that hangs in a share cannot be ended. It is left behind, and can save nothing without its claim.
+    /// A thread that hangs on a network share cannot be ended. It is left behind, and can save nothing without its
+    /// claim.
     async fn until_claim_ends(&self) {
         while !self.service.read_metadata::<Backups>().await.is_ok_and(|backups| !backups.is_held_by(self.id, now())) {
             sleep(POLL).await;

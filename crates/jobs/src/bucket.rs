@@ -1,6 +1,6 @@
 //! Moves the files to the team's bucket, or back, and checks its objects.
 //!
-//! The moves need no record of their progress, because the store lists the files of each place.
+//! The moves need no record of their progress, because the store lists the files of each location.
 
 mod check;
 
@@ -70,7 +70,7 @@ impl Job for BucketJob {
                 Some(format!("it has lost or changed file {id}. Run `lockstep repair`, or delete its message"))
             }
             Err(BucketError::Cluster(ServiceError::Operation(OperationError::Refused(Refusal::NoRoomForFiles)))) => {
-                Some("the disks have no room for its files".to_owned())
+                Some("the disks have no space for its files".to_owned())
             }
             Err(BucketError::Cluster(failure)) => return Err(failure.into()),
         };

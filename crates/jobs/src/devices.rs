@@ -1,4 +1,4 @@
-//! Warns a device before its session ends, and removes it afterwards. The removal makes the bot tell its owner.
+//! Warns a device before its session ends, and removes it afterwards. The removal makes the bot notify its owner.
 //!
 //! Two gateways may send the same warning. The second one replaces the first, because both have one tag.
 
@@ -22,7 +22,7 @@ use std::time::Duration;
 const WARNING_US: u64 = 3 * DAY_US;
 /// People with shorter sessions sign in all the time, and would get a message for each end.
 const SESSION_MIN_US: u64 = 7 * DAY_US;
-/// The page's worker knows this tag.
+/// The web app's worker knows this tag.
 const TAG: &str = "@session";
 const PUSHES_AT_ONCE: usize = 16;
 

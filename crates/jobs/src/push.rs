@@ -1,8 +1,11 @@
-//! The push job: tells each device of the newest new item in each conversation.
+//! The push job: notifies each device of the newest new item in each conversation.
 //!
 //! A push always shows a notification, because Safari and Firefox cancel a subscription after several silent pushes,
 //! and Chrome shows a notification of its own. The server therefore cannot withdraw a notification. The open web app,
 //! and each later push, close those that were read elsewhere.
+//!
+//! A push is not retried if the recipient is unknown or the push itself is refused. A device whose push service rejects
+//! the signature for three days is forgotten.
 
 use super::notifications::{self, Delivered, Medium, ReceiverTask, Span, local_text};
 use super::quiet::is_quiet;
@@ -32,7 +35,7 @@ const REQUESTS_PER_HOST_MAX: usize = 64;
 /// After this time, the items are read again before the next push. With the request's timeout, that is below 15 s.
 const FRESH_FOR: Duration = Duration::from_secs(2);
 
-/// A device is forgotten if its service has refused the signature for this long. That is time to mend a wrong clock.
+/// A device is forgotten if its service has refused the signature for this long. That is time to fix a wrong clock.
 const REFUSED_FOR: Duration = Duration::from_secs(3 * 24 * 3_600);
 
 /// Since when the service of each device refuses the signature, by the device's id.
@@ -40,7 +43,7 @@ const REFUSED_FOR: Duration = Duration::from_secs(3 * 24 * 3_600);
 struct Refusals(RefCell<BTreeMap<PushDeviceId, Instant>>);
 
 impl Refusals {
-    /// Notes the result of a push, and tells whether to forget the device.
+    /// Notes the result of a push, and returns whether to forget the device.
     fn ends(&self, device: PushDeviceId, fault: Option<&OutgoingError>, now: Instant) -> bool {
         let mut all = self.0.borrow_mut();
         let ends = match fault {
@@ -79,7 +82,7 @@ impl Outages {
 struct Push<'a> {
     lease: &'a Lease<'a>,
     pusher: Pusher,
-    /// By origin. Without the port, a dead port of a vendor's host would take the places of its real service.
+    /// By origin. Without the port, a dead port of a vendor's host would take the slots of its real service.
     services: KeyedSemaphore<Option<Origin>, REQUESTS_PER_HOST_MAX>,
     refusals: Refusals,
     outages: Outages,

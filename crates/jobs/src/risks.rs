@@ -1,4 +1,4 @@
-//! Looks for risks, unless the cluster is a trial. The job `problems` tells the admins of them.
+//! Looks for risks, unless the cluster is a trial. The job `problems` notifies the admins of them.
 //!
 //! It is a job of its own because it reads all accounts, and looks at a disk that may hang.
 
@@ -62,7 +62,7 @@ impl RisksJob {
         let place = &stored.settings.backups.as_ref()?.place;
         let BackupLocation::Folder(folder) = place else { return None };
 
-        // A share can hang, and must not stop the other jobs of this thread.
+        // A network share can hang, and must not stop the other jobs of this thread.
         let (folder, own) = (folder.clone(), self.settings_file.clone());
         let is_own = tokio::task::spawn_blocking(move || is_same_disk(&folder, &own)).await.ok()?;
         is_own.then(|| place.to_string())

@@ -1,7 +1,13 @@
-//! Asks the provider of single sign-on about each person daily, so that a leaver loses their access without a directory.
+//! Asks the single sign-on provider about each person daily, so that people who leave lose their access even without a
+//! directory.
 //!
-//! A person is paused if the provider refuses their refresh token, shows them outside the allowed domains and groups, or
-//! has not confirmed them for a week although its sign-in works. So an outage or an expired client secret pauses nobody.
+//! A person is paused if the provider refuses their refresh token, shows them outside the allowed domains and groups,
+//! or has not confirmed them for a week although signing in there works. The last rule covers providers that issue no
+//! refresh tokens, or that report a disabled person with an error other than `invalid_grant`. If the provider refuses
+//! the scope `offline_access`, the sign-in continues without it.
+//!
+//! An outage or an expired client secret pauses nobody, and is reported as a failure of this job. The admins get a
+//! message if a paused person is on call, and after two weeks a risk names those who are still paused.
 
 use lockstep_chat::{
     Concealed, Confirmation, Provider, ProviderUser, ProviderVerdict, ReadSignIn, RecordProviderVerdict, UserName,

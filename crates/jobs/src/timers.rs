@@ -1,7 +1,7 @@
 //! Fires the timers that are due by the median of the machines' wall clocks. So one wrong clock of three does no harm.
 //!
 //! Every gateway does this. It needs no lease, because a timer fires only once (`lockstep_chat::timers`).
-//! A round reads all due timers, ends the rights among them, and then serves the users' queues in turns.
+//! A round reads all due timers, ends the rights among them, and then serves the users' queues round-robin.
 //!
 //! The queues exist because users choose the times of their timers, even in the past. Alerts have a job of their own,
 //! so that no escalation waits behind a reminder.

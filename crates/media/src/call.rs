@@ -94,7 +94,7 @@ impl Call {
         all.into_iter().map(|(_, picture)| picture).collect()
     }
 
-    /// Fills the slots of all members anew, and tells them what has changed.
+    /// Fills the slots of all members anew, and notifies them of the changes.
     pub(crate) fn plan(&mut self, now: Instant) {
         let pictures = self.pictures(now);
         let mut awaited = Vec::new();

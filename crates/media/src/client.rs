@@ -72,7 +72,7 @@ pub struct Client {
     /// Sounds and frames so far, and the time of the first.
     made: (u32, u32, Instant),
     next_sound_at: Instant,
-    told: Option<PageState>,
+    sent_state: Option<PageState>,
     pub level_db: i8,
     /// The true length of a packet of 20 ms. The clock of a real microphone drifts.
     pub sound_interval: Duration,
@@ -117,7 +117,7 @@ impl Client {
             layers,
             made: (0, 0, now),
             next_sound_at: now,
-            told: None,
+            sent_state: None,
             level_db: -20,
             sound_interval: SOUND_INTERVAL,
             video_delay: Duration::ZERO,
@@ -143,10 +143,10 @@ impl Client {
 
     /// Call it every few milliseconds.
     pub fn advance(&mut self, now: Instant) {
-        if self.told != Some(self.page_state) {
+        if self.sent_state != Some(self.page_state) {
             let json = serde_json::to_vec(&self.page_state).expect("JSON");
             let is_sent = self.rtc.channel(self.channel).is_some_and(|mut open| open.write(false, &json).is_ok());
-            self.told = is_sent.then_some(self.page_state);
+            self.sent_state = is_sent.then_some(self.page_state);
         }
         while self.next_sound_at <= now {
             self.made.0 += 1;
@@ -174,7 +174,7 @@ impl Client {
         let mut payload = [self.mark; SOUND_BYTES];
         payload[1..9].copy_from_slice(&self.stamp(captured_at));
         let packet = RtpWrite::new(opus, u64::from(count).into(), count.wrapping_mul(960), captured_at, payload);
-        if self.told.is_some_and(|told| told.microphone || self.ignores_mute) {
+        if self.sent_state.is_some_and(|sent_state| sent_state.microphone || self.ignores_mute) {
             self.rtc
                 .direct_api()
                 .stream_tx_by_mid(self.microphone, None)
@@ -186,7 +186,7 @@ impl Client {
     fn film(&mut self, captured_at: Instant) {
         let stamp = self.stamp(captured_at);
         let vp8 = self.rtc.codec_config().find(|codec| codec.spec().codec == Codec::Vp8).expect("VP8").pt();
-        let PageState { camera, screen, .. } = self.told.unwrap_or_default();
+        let PageState { camera, screen, .. } = self.sent_state.unwrap_or_default();
         let [high, low] = (self.made.1 as u16 | 0x8000).to_be_bytes();
         let mut direct = self.rtc.direct_api();
         for layer in self.layers.iter_mut().filter(|layer| if layer.is_screen { screen } else { camera }) {

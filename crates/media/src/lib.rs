@@ -43,7 +43,7 @@
 //! | `voices`, `loudness`, `video`, `cameras`, `budget` | choose the sources for a receiver's slots |
 //! | `clock`, `pairing` | let a browser align a voice with its camera |
 //! | `slot` | renumbers the packets of changing sources |
-//! | [`signalling`], [`control`] | the messages of the page, and those of the gateway |
+//! | [`signalling`], [`control`] | the messages of the web app, and those of the gateway |
 //! | `crypto` | the ciphers for the WebRTC library |
 //!
 //! Not here: rights, and the choice of a call's server (`lockstep_gateway::media`).

@@ -8,7 +8,7 @@ const FALL_S: f32 = 0.5;
 const PACKET_S: f32 = 0.02;
 /// A longer time without a packet is silence, because a silent microphone sends almost none.
 const GAP_MAX_S: f32 = 0.06;
-/// For a sender that tells no level: quiet speech.
+/// For a sender that reports no level: quiet speech.
 const UNKNOWN_DB: i8 = -40;
 
 #[derive(Default)]

@@ -45,7 +45,7 @@ pub(crate) struct Picture {
 pub(crate) struct Member {
     pub(crate) user: String,
     pub(crate) peer: Peer,
-    /// `None` until the page has sent its first message.
+    /// `None` until the web app has sent its first message.
     pub(crate) page_state: Option<PageState>,
     admitted_at: Instant,
     pub(crate) heard_at: Instant,
@@ -61,8 +61,8 @@ pub(crate) struct Member {
     sound_allowance: Allowance,
     picture_allowance: Allowance,
     /// The last notice of each kind.
-    told: [Option<Notice>; 3],
-    told_at: Instant,
+    last_sent: [Option<Notice>; 3],
+    notified_at: Instant,
 }
 
 /// The kind of picture that a slot carries.
@@ -86,8 +86,8 @@ impl Member {
             screen: Source::default(),
             sound_allowance: Allowance::default(),
             picture_allowance: Allowance::default(),
-            told: Default::default(),
-            told_at: now,
+            last_sent: Default::default(),
+            notified_at: now,
         }
     }
 
@@ -216,15 +216,15 @@ impl Member {
 
     /// Sends the notices that have changed, or else a beat.
     pub(crate) fn notify(&mut self, notices: [&Notice; 3], now: Instant) {
-        for (notice, told) in notices.into_iter().zip(&mut self.told) {
-            if told.as_ref() != Some(notice) && self.peer.notify(notice, now) {
-                *told = Some(notice.clone());
-                self.told_at = now;
+        for (notice, last_sent) in notices.into_iter().zip(&mut self.last_sent) {
+            if last_sent.as_ref() != Some(notice) && self.peer.notify(notice, now) {
+                *last_sent = Some(notice.clone());
+                self.notified_at = now;
             }
         }
-        if now - self.told_at >= BEAT {
+        if now - self.notified_at >= BEAT {
             self.peer.notify(&Notice::Beat, now);
-            self.told_at = now;
+            self.notified_at = now;
         }
     }
 }

@@ -89,7 +89,7 @@ fn parse(offer: &str) -> Result<SdpOffer, String> {
         return Err(format!("it may have {STREAMS_MAX} streams and {OFFER_BYTES_MAX} bytes"));
     }
     let lines = offer.lines().filter(|line| !line.starts_with("a=candidate:")).flat_map(|line| [line, "\r\n"]);
-    SdpOffer::from_sdp_string(&String::from_iter(lines)).map_err(|_| "it is no SDP".to_owned())
+    SdpOffer::from_sdp_string(&String::from_iter(lines)).map_err(|_| "it is not valid SDP".to_owned())
 }
 
 impl Peer {

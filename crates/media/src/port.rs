@@ -166,7 +166,7 @@ impl Port {
         std::mem::take(&mut self.traffic)
     }
 
-    /// Serves a socket that is ready. Returns whether it may still be ready, which no further event would tell.
+    /// Serves a socket that is ready. Returns whether it may still be ready, which no further event would report.
     pub(crate) fn serve(&mut self, token: Token, registry: &Registry, server: &mut Server) -> bool {
         match token {
             UDP => (0..READS_MAX).all(|_| self.read_datagrams(server)),

@@ -71,7 +71,7 @@ pub fn run(listen: SocketAddr) -> io::Result<()> {
             silent_beats += 1;
             if BEAT * silent_beats > SILENCE_MAX {
                 return Err(io::Error::other(
-                    "the gateway is silent, so nobody checks the rights of the people in calls",
+                    "the gateway does not respond, so nothing checks the permissions of the people in calls",
                 ));
             }
             beats_at = now + BEAT;

@@ -16,7 +16,7 @@ use str0m::net::{DatagramSend, Protocol, Transmit};
 const PLAN_INTERVAL: Duration = Duration::from_millis(100);
 /// The timeout of a silent session. A page that has lost its connection sends a new offer much earlier.
 const SILENCE_MAX: Duration = Duration::from_secs(10);
-/// How long an ended session is kept, so that its page can be told of the end.
+/// How long an ended session is kept, so that its web app can be notified of the end.
 const LINGER: Duration = Duration::from_millis(200);
 /// A browser tries each of its networks with each of our addresses. The library never forgets one.
 const LINKS_MAX: usize = 64;

@@ -54,7 +54,7 @@ pub struct Shown {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Ending {
-    /// The page sends a new offer. Its answer tells whether the call goes on.
+    /// The web app sends a new offer. Its answer shows whether the call goes on.
     Moved,
     /// The person may no longer write in the conversation.
     Removed,

@@ -22,7 +22,7 @@ pub(crate) enum Kind {
 }
 
 impl Kind {
-    /// The limits that the page gives its layers, in bit/s. A still picture can move at any moment.
+    /// The limits that the web app gives its layers, in bit/s. A still picture can move at any moment.
     fn rates(self) -> [u64; 3] {
         match self {
             Self::Camera => [120_000, 400_000, 1_200_000],

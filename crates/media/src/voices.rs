@@ -53,7 +53,7 @@ impl Sound {
         RedEncoder::encode(opus_type, &self.opus, earlier.as_slice()).into()
     }
 
-    /// A sender that tells no level counts as speaking.
+    /// A sender that reports no level counts as speaking.
     pub(crate) fn is_speech(&self) -> bool {
         self.level.is_none_or(|level| level > SPEECH_LEVEL)
     }

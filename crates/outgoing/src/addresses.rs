@@ -1,4 +1,4 @@
-//! Tells public IP addresses from all others. Source: IANA's registries of special-purpose addresses.
+//! Distinguishes public IP addresses from all others. Source: IANA's registries of special-purpose addresses.
 
 use ipnet::IpNet;
 use std::net::{IpAddr, Ipv4Addr};

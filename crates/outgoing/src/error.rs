@@ -84,7 +84,7 @@ impl OutgoingError {
     pub(crate) fn of_connection(host: &str, step: Step, context: &str, error: &(dyn Error + 'static)) -> Self {
         if causes(error).any(is_closed_connection) {
             let cause =
-                "the server does not answer, and closes the connection; check the server, the address and its port";
+                "the server closed the connection without a response; check the server, the address and its port";
             return Self::new(host, step, cause);
         }
         Self::new(host, step, format!("{context}: {}", causes(error).last().unwrap_or(error)))

@@ -39,7 +39,7 @@ use tokio_rustls::rustls::pki_types::CertificateDer;
 use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 use url::{Origin, Position, Url};
 
-/// For a whole request, from the name's lookup to the answer.
+/// For a whole request, from the name's lookup to the response.
 pub const TIMEOUT: Duration = Duration::from_secs(10);
 /// For one of a host's addresses. The next one may be reachable.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
@@ -47,7 +47,7 @@ pub const CONNECTIONS_MAX: usize = 512;
 /// Servers close idle connections, and a request on a closing one fails.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(15);
 const POOLS_MAX: usize = 8;
-/// Only the beginning of an answer is read.
+/// Only the beginning of a response is read.
 const ANSWER_BYTES_MAX: usize = 1_024;
 const RETRY_AFTER_MAX_S: u64 = 3_600;
 
@@ -164,14 +164,15 @@ impl Policy {
             let has_user = !url.username().is_empty() || url.password().is_some();
             !has_user && (url.scheme() == "https" || (url.scheme() == "http" && self.exempts(url)))
         };
-        let rule = "must be an address with https://, and without a user name";
+        let rule = "must be a URL with https://, and without a user name";
         url.filter(is_allowed).ok_or_else(|| OutgoingError::new(&host, Step::Address, rule).then(Next::GiveUp))
     }
 
     async fn resolve(&self, host: &str, port: u16) -> Result<Vec<SocketAddr>, OutgoingError> {
         self.refuse_rehearsal(host)?;
-        let unknown =
-            |error| OutgoingError::new(host, Step::Address, format!("the gateway cannot look the name up: {error}"));
+        let unknown = |error| {
+            OutgoingError::new(host, Step::Address, format!("the gateway cannot resolve the host name: {error}"))
+        };
         let all = Vec::from_iter(lookup_host((host.trim_matches(['[', ']']), port)).await.map_err(unknown)?);
         if self.is_exception(host, port) || all.iter().all(|address| is_public(address.ip())) {
             return Ok(all);
@@ -203,7 +204,10 @@ impl Policy {
             roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
             roots.add_parsable_certificates(self.authorities.iter().cloned());
             if roots.is_empty() {
-                return Err("the gateway's machine trusts no authority; install the package ca-certificates".to_owned());
+                return Err(
+                    "the gateway's machine trusts no certificate authority; install the package ca-certificates"
+                        .to_owned(),
+                );
             }
             let builder =
                 ClientConfig::builder_with_provider(Arc::new(provider())).with_safe_default_protocol_versions();
@@ -243,7 +247,7 @@ impl Client {
     fn new_pool(&self, url: &Url) -> Pool {
         let mut builder = legacy::Client::builder(TokioExecutor::new());
         if self.policy.forwarder(url).is_some() {
-            // Tinyproxy closes the connection after each answer, and does not announce that.
+            // Tinyproxy closes the connection after each response, and does not announce that.
             builder.pool_max_idle_per_host(0);
         }
         builder.pool_timer(TokioTimer::new()).pool_idle_timeout(IDLE_TIMEOUT).build(Connector(self.policy.clone()))
@@ -294,8 +298,8 @@ impl Client {
         }
 
         let request = request.method(method).body(Full::from(body));
-        let request =
-            request.map_err(|error| OutgoingError::new(&host, Step::Address, format!("no request fits: {error}")))?;
+        let request = request
+            .map_err(|error| OutgoingError::new(&host, Step::Address, format!("cannot build the request: {error}")))?;
         let response = self.begin(url, request).await.map_err(|error| fault_of(&host, &error))?;
         if let Some(proxy) = forwarder
             && response.status().as_u16() == 407
@@ -303,7 +307,8 @@ impl Client {
             return Err(OutgoingError::new(&host, Step::Connection, proxy.wants_credentials()));
         }
 
-        let broken = move |error| OutgoingError::of_connection(&host, Step::Answer, "its answer broke off", &error);
+        let broken =
+            move |error| OutgoingError::of_connection(&host, Step::Answer, "its response was cut short", &error);
         Ok(response.map(|body| body.into_data_stream().map_err(broken).boxed()))
     }
 
@@ -322,12 +327,13 @@ impl Client {
         let Response { host, status, .. } =
             self.send((Method::GET, address), &[], Vec::new(), ANSWER_BYTES_MAX).await?;
         let url = self.policy.parse(address)?;
-        let also = self.policy.forwarder(&url).map(|proxy| format!(", and {proxy}, which may have answered itself"));
-        let cause = format!("it answers with status {status}; check the address{}", also.unwrap_or_default());
+        let also =
+            self.policy.forwarder(&url).map(|proxy| format!(", and {proxy}, which may have sent this response itself"));
+        let cause = format!("it responds with status {status}; check the URL{}", also.unwrap_or_default());
         (200..300).contains(&status).then_some(()).ok_or_else(|| OutgoingError::new(&host, Step::Answer, cause))
     }
 
-    /// Reads the first `bytes_max` bytes of the answer.
+    /// Reads the first `bytes_max` bytes of the response.
     pub async fn send(
         &self,
         (method, address): (Method, &str),
@@ -345,7 +351,7 @@ impl Client {
                 match parts.next().await {
                     Some(Ok(part)) => text.extend(part.iter().take(bytes_max - text.len())),
                     Some(Err(fault)) if is_framed(&head.headers) => return Err(fault),
-                    // Many servers end an answer without a length, and without closing TLS properly.
+                    // Many servers end a response without a length, and without closing TLS properly.
                     Some(Err(_)) | None => break,
                 }
             }
@@ -360,7 +366,7 @@ impl Client {
         let silent = || {
             let proxy = url.port_or_known_default().and_then(|port| self.policy.proxy_for(host, port));
             let way = proxy.map(|proxy| format!(" through {proxy}")).unwrap_or_default();
-            OutgoingError::new(host, Step::Answer, format!("no answer came within {} s{way}", TIMEOUT.as_secs()))
+            OutgoingError::new(host, Step::Answer, format!("no response came within {} s{way}", TIMEOUT.as_secs()))
         };
         time::timeout(TIMEOUT, exchange).await.unwrap_or_else(|_| Err(silent()))
     }

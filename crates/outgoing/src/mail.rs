@@ -67,8 +67,8 @@ impl Mailer {
     /// Makes no connection.
     pub fn new(server: Server, policy: Arc<Policy>) -> Result<Self, String> {
         let Server { ref host, port, security, .. } = server;
-        let from =
-            server::sender(&server.from).ok_or("the sender is no address, such as \"Acme <chat@example.org>\"")?;
+        let from = server::sender(&server.from)
+            .ok_or("the sender is not an email address, such as \"Acme <chat@example.org>\"")?;
         let parameters = || {
             let authorities = policy.authorities.iter().flat_map(|one| Certificate::from_der(one.to_vec()));
             let builder =
@@ -143,7 +143,7 @@ impl Mailer {
 
     pub async fn send(&self, mail: Mail) -> Result<(), OutgoingError> {
         let invalid = |error| {
-            OutgoingError::new(self.host(), Step::Address, format!("the receiver's address is invalid: {error}"))
+            OutgoingError::new(self.host(), Step::Address, format!("the recipient's address is invalid: {error}"))
         };
         let message = self.message(mail).map_err(|error| invalid(error).then(Next::GiveUp))?;
         self.in_time(self.transport().await?.send(message)).await
@@ -160,7 +160,7 @@ impl Mailer {
     ) -> Result<(), OutgoingError> {
         let Ok(result) = tokio::time::timeout(TIMEOUT, talk).await else {
             let seconds = TIMEOUT.as_secs();
-            let cause = format!("port {} gave no answer in {seconds} s; check mail.port and mail.security", self.port);
+            let cause = format!("port {} did not respond in {seconds} s; check mail.port and mail.security", self.port);
             return Err(OutgoingError::new(self.host(), Step::Answer, self.advice(&cause)));
         };
         result.map(drop).map_err(|error| self.explain(&error))
@@ -176,28 +176,28 @@ impl Mailer {
             // Exchange Online says so for a mailbox and for a whole tenant.
             Some(535) if said.contains("5.7.139") => fault(
                 Step::SignIn,
-                "the server has turned this sign-in off; use OAuth, as `lockstep set mail --help` shows",
+                "the server has disabled this authentication method; use OAuth, as `lockstep set mail --help` shows",
             ),
             Some(530 | 534 | 535 | 538) => fault(
                 Step::SignIn,
-                "the server wants another sign-in; check mail.user, mail.password_file and mail.security",
+                "the server requires different authentication; check mail.user, mail.password_file and mail.security",
             ),
             Some(500..) if is_unknown_receiver(&said, self.from.email.as_ref()) => {
-                fault(Step::Answer, "the server does not know the receiver").then(Next::GiveUp)
+                fault(Step::Answer, "the server does not know the recipient").then(Next::GiveUp)
             }
-            Some(500..) => fault(Step::Answer, "the server refuses the mail; check mail.from and the receiver")
+            Some(500..) => fault(Step::Answer, "the server refuses the email; check mail.from and the recipient")
                 .then(Next::Retry(REFUSAL_PAUSE)),
-            Some(_) => fault(Step::Answer, "the server takes no mail at the moment"),
+            Some(_) => fault(Step::Answer, "the server does not accept email at the moment"),
             None if is_certificate_error(error) => fault(
                 Step::Tls,
-                "the server's certificate is not accepted; check mail.host, or name its authority in outgoing.tls_authority",
+                "the server's certificate is not accepted; check mail.host, or name its certificate authority in outgoing.tls_authority",
             ),
             // The library has no kinds for these two.
             None if said.contains("STARTTLS") || said.contains("corrupt message") => {
                 fault(Step::Tls, "the server does not offer this kind of TLS; check mail.security and mail.port")
             }
             None if said.contains("authentication") => {
-                fault(Step::SignIn, "the server offers no sign-in with a password; check mail.user and mail.security")
+                fault(Step::SignIn, "the server offers no password authentication; check mail.user and mail.security")
             }
             None => fault(
                 Step::Connection,

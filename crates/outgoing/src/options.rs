@@ -1,4 +1,4 @@
-//! The settings of pushes, mails and TURN in a machine's own file, ready for use.
+//! The settings of pushes, emails and TURN in a machine's own file, ready for use.
 
 use crate::http::Policy;
 use crate::mail::Mailer;

@@ -34,7 +34,7 @@ pub enum Error {
 }
 
 impl Error {
-    /// Whether the place answers, but has lost or changed an object.
+    /// Whether the destination responds, but has lost or changed an object.
     pub fn is_damage(&self) -> bool {
         matches!(self, Self::Missing(_) | Self::Damaged(_))
     }

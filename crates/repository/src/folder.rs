@@ -1,4 +1,8 @@
-//! Objects as files below a folder, which is usually on a share or a second disk.
+//! Stores objects as files below a folder, which is usually on a network share or a second disk.
+//!
+//! A backup leaves a tenth of the folder's disk free, up to 4 GiB. If a folder has no file `lockstep-backups-ID.txt`,
+//! repeating `lockstep set backups` gives it an id. After `--new-folder`, the operator must delete the backups in the
+//! former folder.
 
 use crate::error::Error;
 use std::collections::BTreeMap;
@@ -35,7 +39,7 @@ fn create_all(path: &Path) -> io::Result<()> {
 }
 
 impl Folder {
-    /// Runs `work` on a thread that may block, because a share can hang.
+    /// Runs `work` on a thread that may block, because a network share can hang.
     pub async fn run<T: Send + 'static>(
         &self,
         work: impl FnOnce(&Self) -> Result<T, Error> + Send + 'static,

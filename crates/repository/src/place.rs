@@ -1,4 +1,4 @@
-//! The place of a repository, and the four requests that both kinds of places answer.
+//! The location of a repository, and the four requests that both folders and buckets support.
 
 use crate::error::Error;
 use crate::folder::Folder;
@@ -67,12 +67,12 @@ impl Repository {
         if is_same { Ok(()) } else { Err(Error::Damaged(path)) }
     }
 
-    /// Whether the place still has the object that `prepare` has deleted.
+    /// Whether the destination still has the object that `prepare` has deleted.
     pub async fn keeps_versions(&self) -> Result<bool, Error> {
         self.keeps_deleted_in(TESTS).await
     }
 
-    /// Whether the place still has parts of deleted backups, as it does under Object Lock.
+    /// Whether the destination still has parts of deleted backups, as it does under Object Lock.
     pub async fn keeps_deleted_parts(&self) -> Result<bool, Error> {
         self.keeps_deleted_in(OBJECTS).await
     }
@@ -84,7 +84,7 @@ impl Repository {
         }
     }
 
-    /// A backup must not fill the disk below the mount point of an absent share.
+    /// A backup must not fill the disk below the mount point of an absent network share.
     pub async fn require_prepared(&self) -> Result<(), Error> {
         match &self.0 {
             Backend::Folder(folder) => folder.run(Folder::require_mark).await,

@@ -43,7 +43,7 @@ impl fmt::Display for BackupName {
 }
 
 impl Repository {
-    /// `None` if the place no longer has it.
+    /// `None` if the destination no longer has it.
     pub async fn head_of(&self, catalog: &Catalog, made: &Made) -> Result<Option<BackupName>, Error> {
         Ok(self.backups().await?.into_iter().find(|name| catalog.owns(name) && name.number == made.number))
     }

@@ -11,7 +11,7 @@ use crate::place::Repository;
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Each backup reads this share of the objects that it takes over. So each is read once a month.
+/// Each backup reads this fraction of the objects that it reuses, so that each is read once a month.
 const CHECK_PERIOD_BACKUPS: u64 = 30;
 /// For this many backups, a missing list stops all deletions of objects.
 const LIST_GRACE_BACKUPS: u64 = 7;
@@ -30,7 +30,7 @@ pub struct Writer<'a, S> {
     parts: RefCell<List>,
     store: RefCell<Vec<Object>>,
     sent_bytes: Cell<u64>,
-    /// Whether `reuse` reads each part, and not only this backup's share.
+    /// Whether `reuse` reads each part, and not only this backup's fraction.
     pub checks_all: bool,
 }
 

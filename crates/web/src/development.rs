@@ -1,4 +1,4 @@
-//! Serves the page from the folder that `LOCKSTEP_PAGE_FOLDER` names, so that an edit needs no compiler.
+//! Serves the web app from the folder that `LOCKSTEP_PAGE_FOLDER` names, so that an edit needs no compiler.
 
 use crate::folder;
 use crate::site::{Site, Sources};

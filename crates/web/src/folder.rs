@@ -1,4 +1,4 @@
-//! Lists the files of the page's folder. The build script shares this file, so a build and a served folder agree.
+//! Lists the files of the web app's folder. The build script shares this file, so a build and a served folder agree.
 
 use std::io;
 use std::path::{Path, PathBuf};

@@ -1,4 +1,4 @@
-//! Joins the page's modules, so that the first screen needs one script and not one request for each module.
+//! Joins the web app's modules, so that the first screen needs one script and not one request for each module.
 //!
 //! The joined script holds the entry and all that it imports. Each module becomes a function that returns its exports.
 //! A module that loads on demand is joined with its other imports, too. Two such scripts can hold the same module, and
@@ -36,12 +36,12 @@ struct Module {
     body: String,
 }
 
-/// The parsed modules of the page, by path.
+/// The parsed modules of the web app, by path.
 pub struct Modules<'a>(BTreeMap<&'a str, Module>);
 
 /// One script while it is joined.
 struct Script<'a> {
-    /// The relative address of the page's folder.
+    /// The relative address of the web app's folder.
     root: String,
     text: String,
     /// The modules that it has, or can take from the entry's script.
@@ -157,7 +157,7 @@ fn relocated(address: &str, body: &str) -> String {
 }
 
 fn parse(path: &str, text: &str) -> Result<Module, String> {
-    let refusal = |line: &str| format!("{path}: `{line}` is not a form of import or export that the page allows.");
+    let refusal = |line: &str| format!("{path}: `{line}` is not a form of import or export that the web app allows.");
     let mut module = Module::default();
     let mut lines = code_lines(text).into_iter();
     while let Some(mut line) = lines.next() {
@@ -185,7 +185,7 @@ fn import(importer: &str, statement: &str) -> Option<Import> {
     is_allowed.then_some(Import { names: names.to_owned(), path: resolve(importer, address)? })
 }
 
-/// The path that a relative address means. None if it leaves the page's folder.
+/// The path that a relative address means. None if it leaves the web app's folder.
 pub fn resolve(importer: &str, address: &str) -> Option<String> {
     let mut steps: Vec<_> = importer.split('/').collect();
     steps.pop();

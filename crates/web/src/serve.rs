@@ -1,4 +1,5 @@
-//! Answers requests for the page: which path is which file, how long browsers keep it, and what the page may load.
+//! Answers requests for the web app: which path is which file, how long browsers keep it, and what the web app may
+//! load.
 
 use crate::site::{HTML, MANIFEST, SCREENS, Site, WORKER};
 use actix_web::http::Method;
@@ -31,7 +32,7 @@ pub struct Wanted<'a> {
     version: Option<&'a str>,
 }
 
-/// None for a path that is not the page's, and for methods other than `GET` and `HEAD`.
+/// None for a path that is not the web app's, and for methods other than `GET` and `HEAD`.
 pub fn wanted(request: &HttpRequest) -> Option<Wanted<'_>> {
     if !matches!(*request.method(), Method::GET | Method::HEAD) {
         return None;
@@ -86,7 +87,7 @@ pub fn response(
     Some(response.body(file.plain.clone()))
 }
 
-/// The page puts the team's name into the address, so that its files need no read of the cluster.
+/// The web app puts the team's name into the address, so that its files need no read of the cluster.
 fn named_manifest(manifest: &[u8], query: &str) -> Option<String> {
     let name = Query::<BTreeMap<String, String>>::from_query(query).ok()?.0.remove("name")?;
     let mut fields: Map<String, Value> = serde_json::from_slice(manifest).ok()?;

@@ -1,4 +1,4 @@
-//! Turns the page's sources into the files that browsers get: one script, one style sheet, and the rest on demand.
+//! Turns the web app's sources into the files that browsers get: one script, one style sheet, and the rest on demand.
 
 use crate::modules::{self, Modules, VENDOR};
 use bytes::Bytes;
@@ -52,7 +52,7 @@ pub const SCREENS: &[&str] = &[
     "/ring",
 ];
 
-/// The content of each file of the page's folder, by name.
+/// The content of each file of the web app's folder, by name.
 pub type Sources = BTreeMap<String, Bytes>;
 
 pub struct Site {
@@ -128,7 +128,7 @@ fn built(name: &str, sources: &Sources, version: &str) -> Result<Option<String>,
     })
 }
 
-/// The worker keeps what the page needs without a network. Of the translations, it keeps only those in use.
+/// The worker keeps what the web app needs without a network. Of the translations, it keeps only those in use.
 fn worker(source: &str, sources: &Sources, served: &Sources, version: &str) -> String {
     let is_joined_sheet = |name: &str| name != STYLE && text(sources, STYLE).is_some_and(|root| root.contains(name));
     let is_needed = |name: &&str| {

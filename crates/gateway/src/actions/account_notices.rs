@@ -1,4 +1,5 @@
-//! The messages in which the program's own bot tells a person of a change to their account, or asks the admins to act.
+//! The messages in which the program's own bot notifies a person of a change to their account, or asks the admins to
+//! act.
 
 use super::bot_words::{language_of, link_made, link_used};
 use crate::error::ServiceError;
@@ -37,11 +38,11 @@ async fn notify_person(
     }
 
     let (occasion, text) = compose(notice, language_of(api, user).await, &api.url, now);
-    let text = Text::cut(&text).map_err(|_| ServiceError::Internal("a notice is no text"))?;
+    let text = Text::cut(&text).map_err(|_| ServiceError::Internal("a notice is not a valid message text"))?;
     match api.service.notify_once(user, &occasion, text).await {
-        // The person has left, or another gateway has told them in another language.
+        // The person has left, or another gateway has notified them in another language.
         Err(ServiceError::Operation(OperationError::Refused(_) | OperationError::KeyReused)) => Ok(()),
-        told => told,
+        outcome => outcome,
     }
 }
 

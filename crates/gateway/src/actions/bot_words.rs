@@ -19,13 +19,13 @@ pub async fn language_of<'a>(api: &'a ClientApi, user: &UserName) -> &'a Languag
     api.outgoing.languages.get(tag.unwrap_or_default().as_ref())
 }
 
-/// The prefix tells a user's words from the bot's own, so a long text loses its end instead.
+/// The prefix distinguishes a user's words from the bot's own, so a long text loses its end instead.
 pub(super) fn reminder(language: &Language, text: &Text) -> Result<Text, Invalid> {
     Text::cut(&language.text("Reminder: {text}", &[("text", text.as_str())]))
 }
 
 /// The markup has only the id. So the reader sees a title only while they may see the conversation.
-fn place(language: &Language, url: &str, channel: &ChannelName) -> String {
+fn channel_reference(language: &Language, url: &str, channel: &ChannelName) -> String {
     let link = if channel.is_direct() {
         format!("<{url}/c/{channel}|{}>", language.text("Direct message", &[]))
     } else {
@@ -35,20 +35,20 @@ fn place(language: &Language, url: &str, channel: &ChannelName) -> String {
 }
 
 pub(super) fn lost_reminder(language: &Language, url: &str, channel: &ChannelName) -> Result<Text, Invalid> {
-    let news = language.text("Your reminder is due, but its message was deleted.", &[]);
-    Text::new(&[news, place(language, url, channel)].join("\n"))
+    let headline = language.text("Your reminder is due, but its message was deleted.", &[]);
+    Text::new(&[headline, channel_reference(language, url, channel)].join("\n"))
 }
 
 /// `None` stands for the operator.
 pub fn link_made(language: &Language, admin: Option<&str>) -> String {
-    let news = match admin {
+    let headline = match admin {
         Some(admin) => {
             language.text("The admin {admin} has made a password link for your account.", &[("admin", admin)])
         }
         None => language.text("The server’s operator has made a password link for your account.", &[]),
     };
     let advice = language.text("It opens all your conversations. If you did not ask for it, tell another admin.", &[]);
-    format!("{news} {advice}")
+    format!("{headline} {advice}")
 }
 
 pub fn link_used(language: &Language) -> String {
@@ -91,7 +91,7 @@ pub(super) fn returned(
 ) -> Result<Text, Invalid> {
     let cause = cause(language, unsent);
     let values = [("cause", cause.as_str())];
-    let news = if matches!(scheduled.destination, Destination::Conversation(..)) {
+    let headline = if matches!(scheduled.destination, Destination::Conversation(..)) {
         language.text("Your scheduled message was not sent: {cause}.", &values)
     } else {
         language.text("Your reminder has stopped: {cause}.", &values)
@@ -106,8 +106,8 @@ pub(super) fn returned(
         quoted.push('…');
     }
 
-    let mut lines = vec![format!("{news} {advice}")];
-    lines.extend(scheduled.destination.channel().map(|channel| place(language, url, channel)));
+    let mut lines = vec![format!("{headline} {advice}")];
+    lines.extend(scheduled.destination.channel().map(|channel| channel_reference(language, url, channel)));
     lines.push(format!("&gt;&gt;&gt; {quoted}"));
     Text::cut(&lines.join("\n"))
 }

@@ -12,7 +12,7 @@ use lockstep_chat::{Label, Listing, ReadAddressOwner, ReadListings, Source, User
 use lockstep_parse::names;
 
 /// A handle, a login of LDAP, or an address. `Ada` means `ada`, unless `Ada` has a password. Such an account keeps a
-/// name from the time of the open cluster.
+/// name from the time before accounts were turned on.
 pub async fn resolve_login(context: &Context<'_>, typed: &str) -> Result<UserName, ApiError> {
     let service = &context.api.service;
     let typed = match names::handle(typed) {

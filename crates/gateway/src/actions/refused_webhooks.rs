@@ -1,4 +1,4 @@
-//! Tells the admins that a webhook has lost its channel. Most senders hide the refusal in a log.
+//! Notifies the admins that a webhook has lost its channel. Most senders hide the refusal in a log.
 //!
 //! This is no problem of the cluster: any member can cause it, and must not ring the on-call team with that.
 
@@ -27,7 +27,7 @@ pub async fn notify_admins(api: &ClientApi, webhook: &Token, channel: &ChannelNa
 
     for admin in api.service.admins().await.unwrap_or_default() {
         if let Err(failure) = notify(api, &admin, webhook, channel, cause).await {
-            log::debug!("webhook {}: {admin} is not told of its refusal: {failure:?}", webhook.id);
+            log::debug!("webhook {}: {admin} was not notified of its refusal: {failure:?}", webhook.id);
         }
     }
 }
@@ -60,6 +60,7 @@ async fn notify(
     };
 
     let text = Text::cut(&format!("{words} {}/admin/webhooks", api.url));
-    let text = text.map_err(|_| ServiceError::Internal("the notice of a refused webhook is no text"))?;
+    let text =
+        text.map_err(|_| ServiceError::Internal("the notice of a refused webhook is not a valid message text"))?;
     api.service.notify_once(admin, &format!("refused-{}-{}", webhook.id, now().0 / DAY_US), text).await
 }

@@ -1,6 +1,6 @@
 //! Reads a typed search.
 //!
-//! `from:` and `in:` take the names that the page shows. A handle or the name of a public channel always wins.
+//! `from:` and `in:` take the names that the web app shows. A handle or the name of a public channel always wins.
 
 use crate::endpoint::Context;
 use crate::error::ApiError;
@@ -73,14 +73,15 @@ async fn resolve(context: &Context<'_>, Named { name, is_person, .. }: &Named<'_
     match &found[..] {
         [one] => Ok(Some(one.clone())),
         [] if is_key => Ok(Some((*name).to_owned())),
-        [] => Err(Invalid::new("q", format!("names {name}, which is no person or channel that you know")).into()),
+        [] => Err(Invalid::new("q", format!("names {name}, which is not a person or channel that you know")).into()),
         all => {
-            Err(Invalid::new("q", format!("names {name}, which fits several; write one of {}", all.join(", "))).into())
+            Err(Invalid::new("q", format!("names {name}, which matches several; write one of {}", all.join(", ")))
+                .into())
         }
     }
 }
 
-/// The search, with handles and keys in the place of shown names.
+/// The search, with handles and keys instead of display names.
 async fn replaced(context: &Context<'_>, typed: &str) -> Result<String, ApiError> {
     let mut search = typed.to_owned();
     for one in named(typed).into_iter().rev() {

@@ -1,4 +1,4 @@
-//! Tells a new token from that of a repeated request.
+//! Distinguishes a new token from that of a repeated request.
 
 use crate::endpoint::Context;
 use lockstep_chat::TokenHash;

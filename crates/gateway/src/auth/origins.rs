@@ -4,8 +4,10 @@
 //! request if the browser marks it as cross-site. Otherwise every page that an employee opens could post. Webhooks, and
 //! Slack's methods with a real token, skip this check.
 //!
-//! A page needs CORS permission to send JSON or to read an answer. Only `gateway.allowed_origins` and `gateway.url` get
-//! it. A listed website never acts as the browser's user: `caller.rs` ignores the cookies of its requests.
+//! A page needs CORS permission to send JSON or to read a response. Only `gateway.allowed_origins` and `gateway.url`
+//! get it. A listed website never acts as the browser's user: `caller.rs` ignores the cookies of its requests.
+//!
+//! A refused form or plain text post gets 415, and a refused WebSocket or upload gets 403 `foreign_origin`.
 
 use crate::error::ApiError;
 use crate::headers::{KEY_HEADER, USER_HEADER};
@@ -22,12 +24,12 @@ use std::sync::Arc;
 /// Set by browsers alone; no page can change it.
 pub(crate) const FETCH_SITE: HeaderName = HeaderName::from_static("sec-fetch-site");
 
-/// The headers of answers that a page may read.
+/// The headers of responses that a page may read.
 const EXPOSED: &str = "Lockstep-View, Lockstep-Index, Lockstep-Copies, Retry-After, Allow, WWW-Authenticate";
 
 const OF_MCP: &str = "MCP-Protocol-Version, Mcp-Method, Mcp-Name";
 
-/// How long a browser may cache the answer to a preflight.
+/// How long a browser may cache the response to a preflight.
 const MAX_AGE_S: u64 = 600;
 
 const ANOTHER_SITE: &str = "a page of another website sent this, and may only send JSON, as application/json. To allow its forms and \
@@ -77,7 +79,7 @@ impl Origins {
         Err(ApiError::UnsupportedMediaType(ANOTHER_SITE))
     }
 
-    /// Refuses any cross-site request, unless its origin is allowed. Browsers open web sockets without a preflight.
+    /// Refuses any cross-site request, unless its origin is allowed. Browsers open WebSockets without a preflight.
     /// They also send this gateway's cookie with requests from other pages under the same domain.
     pub fn refuse_cross_site(&self, headers: &HeaderMap) -> Result<(), ApiError> {
         if !is_from_another_site(headers) || self.allowed(headers).is_some() {
@@ -86,7 +88,7 @@ impl Origins {
         Err(ApiError::ForeignOrigin)
     }
 
-    /// Tells the browser whether the page may read this answer.
+    /// Tells the browser whether the website may read this response.
     pub fn add_cors_headers(&self, asked: &HeaderMap, answer: &mut HeaderMap) {
         if self.all.is_empty() {
             return;

@@ -220,5 +220,5 @@ fn weakness(user: &UserName, password: &str) -> Option<String> {
     }
     let rest = if handle.len() < HANDLE_CHARS_MIN { password } else { password.replace(&handle, "") };
     let is_obvious = rest.replace("lockstep", "").chars().count() < OTHER_CHARS_MIN;
-    is_obvious.then(|| format!("a password needs {OTHER_CHARS_MIN} characters beside your handle and \"lockstep\""))
+    is_obvious.then(|| format!("a password needs {OTHER_CHARS_MIN} characters besides your username and \"lockstep\""))
 }

@@ -48,10 +48,10 @@ impl Proxies {
         Some(client)
     }
 
-    /// Tells the operator which machines can act as any user.
+    /// Logs which machines can act as any user.
     pub fn log(&self) {
         for network in self.sign_in.iter() {
-            log::info!("{network} is a sign-in proxy: in a closed cluster, its Lockstep-User needs no password");
+            log::info!("{network} is a sign-in proxy: in a cluster with accounts, its Lockstep-User needs no password");
         }
     }
 }

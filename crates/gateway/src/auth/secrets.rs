@@ -26,7 +26,7 @@ pub fn generate_token() -> Result<String, ApiError> {
     Ok(format!("{TOKEN_PREFIX}{}", HEXLOWER.encode(&random::<TOKEN_BYTES>()?)))
 }
 
-/// The secret of a password link ends with the time of its creation. The link's id cannot tell its age, because ids
+/// The secret of a password link ends with the time of its creation. The link's id does not show its age, because ids
 /// stay ahead after a wrong clock. The stored hash covers the time, so nobody can change it.
 pub fn generate_link_secret() -> Result<String, ApiError> {
     Ok(link_secret(&random()?, now()))

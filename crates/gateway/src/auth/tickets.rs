@@ -1,4 +1,4 @@
-//! A ticket authenticates a web socket through its URL, because Slack's clients send no token there.
+//! A ticket authenticates a WebSocket through its URL, because Slack's clients send no token there.
 //!
 //! A ticket names its caller and lasts 30 s. All gateways sign with the same key, which they derive from the cluster's
 //! secret. So any gateway accepts a ticket. Gateways do not share the used tickets, so a ticket works once at each

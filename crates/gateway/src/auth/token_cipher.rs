@@ -17,7 +17,7 @@ pub trait EncryptedToken: Serialize + DeserializeOwned {
 
 pub struct TokenCipher(Secrets);
 
-const FAILED: ApiError = ApiError::Internal("cannot seal a value");
+const FAILED: ApiError = ApiError::Internal("cannot encrypt a value");
 
 fn key(secret: &str) -> LessSafeKey {
     let key = blake3::derive_key("lockstep 2026-12 seals", secret.as_bytes());

@@ -1,4 +1,4 @@
-//! The types of an endpoint's body. The type also decides whether a web socket can reach the endpoint.
+//! The types of an endpoint's body. The type also decides whether a WebSocket can reach the endpoint.
 
 use super::document::Schemas;
 use super::{Context, unknown};
@@ -136,19 +136,19 @@ pub fn json_body<T: ToSchema>(schemas: &mut Schemas, example: &str) -> RequestBo
     RequestBodyBuilder::new().content(JSON, content.build())
 }
 
-/// For `deserialize_with`: tells a field that is null from one that is absent.
+/// For `deserialize_with`: distinguishes a field that is null from one that is absent.
 pub fn present<'de, T: Deserialize<'de>, D: Deserializer<'de>>(deserializer: D) -> Result<Option<T>, D::Error> {
     T::deserialize(deserializer).map(Some)
 }
 
-/// A body with its request, for an endpoint that needs headers or cookies. A web socket cannot reach such an endpoint.
+/// A body with its request, for an endpoint that needs headers or cookies. A WebSocket cannot reach such an endpoint.
 pub struct Http<B> {
     pub request: HttpRequest,
     pub body: B,
 }
 
 pub fn http_only() -> ApiError {
-    ApiError::Malformed("this call works over HTTP only".to_owned())
+    ApiError::Malformed("this endpoint works over HTTP only".to_owned())
 }
 
 impl<B: Body> Body for Http<B> {
@@ -166,7 +166,7 @@ impl<B: Body> Body for Http<B> {
     }
 }
 
-/// The frames of a web socket, which follow its handshake.
+/// The frames of a WebSocket, which follow its handshake.
 impl Body for web::Payload {
     const IS_READ: bool = false;
     const NEEDS_HTTP: bool = true;

@@ -15,8 +15,9 @@ use utoipa::openapi::schema::{ComponentsBuilder, ObjectBuilder, Ref, Schema, Typ
 use utoipa::openapi::security::{ApiKey, ApiKeyValue, Http, HttpAuthScheme, SecurityRequirement, SecurityScheme};
 use utoipa::openapi::{Content, InfoBuilder, OpenApi, OpenApiBuilder, RefOr, Required, Response, ResponseBuilder};
 
-const ABOUT: &str = "The client API of Lockstep, version 1. Every gateway answers every call. A closed cluster needs a \
-    token. An open cluster believes the header `Lockstep-User`. Later releases may add fields, events and error codes.";
+const ABOUT: &str = "The client API of Lockstep, version 1. Every gateway serves every endpoint. A cluster with \
+    accounts requires a token. A cluster without accounts trusts the header `Lockstep-User`. Later releases may add \
+    fields, events and error codes.";
 
 /// The named schemas of a document.
 #[derive(Default)]
@@ -52,7 +53,8 @@ pub fn document(routes: &[Route]) -> OpenApi {
     let problem = schemas.add::<Problem<'_>>();
     let statuses: BTreeSet<_> = COMMON.iter().chain(OF_WRITES).chain(OF_BODIES).map(|code| status_of(*code)).collect();
     let errors = statuses.into_iter().map(|status| (error_name(status), error_response(status, &problem)));
-    let user = ApiKeyValue::with_description(USER_HEADER, "The caller's name. Only an open cluster believes it.");
+    let user =
+        ApiKeyValue::with_description(USER_HEADER, "The caller's name. Only a cluster without accounts trusts it.");
     let components = ComponentsBuilder::new()
         .schemas_from_iter(schemas.0)
         .responses_from_iter(errors)
@@ -139,7 +141,7 @@ fn parameters(spec: &Spec, endpoint: &Erased) -> Vec<Parameter> {
         ParameterBuilder::new()
             .name(KEY_HEADER)
             .parameter_in(ParameterIn::Header)
-            .description(Some("A repeated request with this key gets the first answer, and has no second effect."))
+            .description(Some("A repeated request with this key gets the first response, and has no second effect."))
             .schema(Some(ObjectBuilder::new().schema_type(Type::String).pattern(Some("^[!-~]{1,255}$"))))
             .build()
     });
@@ -155,7 +157,7 @@ fn success(spec: &Spec, status: StatusCode, endpoint: &Erased, schemas: &mut Sch
     if spec.rights != Rights::Everybody && status.is_success() {
         response = response
             .header("Lockstep-View", number("For stored data: the number of the view."))
-            .header("Lockstep-Index", number("For stored data: the last log entry that the answer includes."));
+            .header("Lockstep-Index", number("For stored data: the last log entry that the response includes."));
         if !spec.is_read() {
             response = response.header("Lockstep-Copies", number("The number of data nodes that have the write."));
         }

@@ -1,7 +1,7 @@
-//! Counts and times the requests at the client port, by endpoint and by class of the answer's status.
+//! Counts and times the requests at the client port, by endpoint and by class of the response's status.
 //!
-//! The time runs from when the request's header is read until the answer's header is ready. A request costs two atomic
-//! additions.
+//! The time runs from when the request's header is read until the response's header is ready. A request costs two
+//! atomic additions.
 //!
 //! Not here: requests inside the gateway (`lockstep_actors::gateway::metrics`).
 
@@ -38,7 +38,7 @@ impl EndpointMetrics {
         Self { endpoints: labels.map(|label| (label, classes())).collect(), others: classes() }
     }
 
-    /// Records an answer. `route` is the request's place in the table of routes, if it has a route.
+    /// Records a response. `route` is the request's index in the table of routes, if it has a route.
     pub fn answered(&self, route: Option<usize>, status: StatusCode, begun: Instant) {
         let class = usize::from(status.as_u16() / 100).saturating_sub(2).min(CLASSES.len() - 1);
         let classes = route.and_then(|index| self.endpoints.get(index)).map_or(&self.others, |(_, classes)| classes);

@@ -1,5 +1,5 @@
 //! An endpoint is one type. Its fields are its parameters, and its [`Endpoint`] has the route, the rights, the errors, the types
-//! of body and answer, and the handler. The same type serves HTTP, web sockets and the OpenAPI document.
+//! of body and answer, and the handler. The same type serves HTTP, WebSockets and the OpenAPI document.
 //!
 //! In reading order: [`spec`], [`mod@parameters`] and [`values`], [`bodies`], [`context`], [`reply`]. Then [`route`] hides the
 //! types, [`site`] finds the route of a request, and [`document`] describes all routes.

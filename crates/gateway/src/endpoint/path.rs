@@ -6,7 +6,8 @@
 use percent_encoding::percent_decode_str;
 use std::borrow::Cow;
 
-/// A variable in the first place is a secret. With a shorter value, its route would take the page's paths, such as `/c/auth`.
+/// A variable in the first segment is a secret. With a shorter value, its route would take the web app's paths, such as
+/// `/c/auth`.
 const FIRST_VARIABLE_BYTES_MIN: usize = 20;
 
 /// A path that fits a pattern.

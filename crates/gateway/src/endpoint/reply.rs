@@ -1,4 +1,4 @@
-//! The answer of an endpoint. A handler can build a reply only from the type that its endpoint declares.
+//! The response of an endpoint. A handler can build a reply only from the type that its endpoint declares.
 
 use super::Endpoint;
 use super::bodies::JSON;
@@ -48,7 +48,7 @@ pub struct Reply<E>(pub(super) Output, PhantomData<E>);
 pub type Answered<E> = Result<Reply<E>, ApiError>;
 
 impl<E: Endpoint> Reply<E> {
-    /// The answer, with the endpoint's usual status.
+    /// The response, with the endpoint's usual status.
     pub fn of<'a>(answer: &E::Answer<'a>) -> Answered<E>
     where
         E::Answer<'a>: Serialize,
@@ -65,7 +65,7 @@ impl<E: Endpoint> Reply<E> {
         Ok(Self::of_json(json.into()))
     }
 
-    /// All requests that share `reading` also share this JSON. So `reply` may depend only on the read and its answer.
+    /// All requests that share `reading` also share this JSON. So `reply` may depend only on the read and its response.
     pub fn shared<R: TypedRead>(reading: Reading<R>, reply: impl FnOnce(&R::Answer) -> Answered<E>) -> Answered<E> {
         reading.json(|answer| reply(answer)?.into_json()).map(Self::of_json)
     }
@@ -95,7 +95,7 @@ impl<E: Endpoint> Reply<E> {
         self
     }
 
-    /// The endpoint's body must be an `Http`, because a web socket sets no cookies.
+    /// The endpoint's body must be an `Http`, because a WebSocket sets no cookies.
     #[must_use]
     pub fn with_cookies(mut self, set: Vec<String>) -> Self {
         const { assert!(<E::Body as super::Body>::NEEDS_HTTP) };
@@ -106,4 +106,4 @@ impl<E: Endpoint> Reply<E> {
     }
 }
 
-const NO_JSON: ApiError = ApiError::Internal("cannot serialize the answer as JSON");
+const NO_JSON: ApiError = ApiError::Internal("cannot serialize the response as JSON");

@@ -41,7 +41,7 @@ pub struct Routes(pub Vec<Route>);
 /// The route of a request.
 #[derive(Clone, Copy)]
 pub struct Match<'a> {
-    /// The place in the table.
+    /// The index in the table.
     pub index: usize,
     pub route: &'a Route,
     pub variables: Variables<'a>,

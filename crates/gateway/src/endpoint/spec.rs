@@ -39,7 +39,7 @@ pub struct Spec {
     pub errors: &'static [Code],
     /// Whether the endpoint may ask for the caller's password, or for a recent sign-in.
     pub is_confirmed: bool,
-    /// How much larger than its request an answer can be. A web socket reserves this much memory.
+    /// How much larger than its request a response can be. A WebSocket reserves this much memory.
     pub answer_bytes: u32,
     /// Whether a request counts for its client's limits of rate, time and memory.
     pub has_limits: bool,
@@ -117,7 +117,8 @@ impl Spec {
         self
     }
 
-    /// For the page's first request, which may wait in the line of arrivals. The endpoint must check its caller's token.
+    /// For the web app's first request, which may wait in the arrival queue. The endpoint must check its caller's
+    /// token.
     pub const fn arrival(mut self) -> Self {
         self.is_arrival = true;
         self.errors(&[Code::WaitYourTurn])

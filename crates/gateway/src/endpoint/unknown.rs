@@ -37,6 +37,6 @@ pub(super) fn check_no_body(body: &[u8]) -> Result<(), Invalid> {
         if body.len() <= BYTES_MAX { serde_json::from_slice(body).ok() } else { None };
     match fields {
         Some(fields) => fields.keys().next().map_or(Ok(()), |name| Err(refusal(name))),
-        None => Err(Invalid::new("body", "is not taken by this endpoint; leave it out")),
+        None => Err(Invalid::new("body", "is not accepted by this endpoint; leave it out")),
     }
 }

@@ -110,7 +110,7 @@ pub struct Cursor(Option<String>);
 impl Cursor {
     /// Fails if `decode` does not know the text.
     pub fn decode<T>(&self, decode: impl FnOnce(&str) -> Option<T>) -> Result<Option<T>, Invalid> {
-        let reason = "is no cursor of this list; take `next` of the page before, or leave it out";
+        let reason = "is not a cursor of this list; use `next` from the previous page, or leave it out";
         self.0.as_deref().map(|text| decode(text).ok_or_else(|| Invalid::new("cursor", reason))).transpose()
     }
 }

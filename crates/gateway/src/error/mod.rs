@@ -46,7 +46,7 @@ impl ServiceError {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ApiError {
-    /// The request cannot be read. Examples: invalid JSON, a truncated body, a failed web socket handshake.
+    /// The request cannot be read. Examples: invalid JSON, a truncated body, a failed WebSocket handshake.
     Malformed(String),
     InvalidArgument(Invalid),
     /// The refusal of a post with `last_seen_id`. `replies` is a JSON list of messages.
@@ -108,7 +108,7 @@ pub enum ApiError {
     TooManyRequests {
         max: u32,
     },
-    /// The client's unfinished requests and unread answers have used up its `bytes_max`, or the total of strangers.
+    /// The client's unfinished requests and unread responses have used up its `bytes_max`, or the total of strangers.
     TooMuchMemory {
         bytes_max: usize,
     },
@@ -116,7 +116,7 @@ pub enum ApiError {
     TooOften {
         seconds: u64,
     },
-    /// The caller is in the line of arrivals, and must come back after `seconds`.
+    /// The caller is in the arrival queue, and must come back after `seconds`.
     WaitYourTurn {
         seconds: u64,
     },
@@ -161,42 +161,42 @@ impl ApiError {
     fn row(&self) -> (Code, &'static str) {
         match self {
             Self::Malformed(_) => (Code::Malformed, "The request cannot be read"),
-            Self::InvalidArgument(_) => (Code::InvalidArgument, "A part of the request is not what it must be"),
+            Self::InvalidArgument(_) => (Code::InvalidArgument, "The request has an invalid argument"),
             Self::NotFound => (Code::NotFound, "There is nothing at this path"),
-            Self::MethodNotAllowed { .. } => (Code::MethodNotAllowed, "This path does not know this method"),
+            Self::MethodNotAllowed { .. } => (Code::MethodNotAllowed, "This path does not support this method"),
             Self::BodyTooLarge { .. } => (Code::BodyTooLarge, "The body is too large"),
             Self::HeaderTooLarge { .. } => (Code::HeaderTooLarge, "The header is too large"),
             Self::FileTooLarge { .. } => (Code::BodyTooLarge, "The file is too large"),
             Self::RangeNotSatisfiable { .. } => (Code::RangeNotSatisfiable, "The range is outside the file"),
-            Self::BodyTimeout => (Code::RequestTimeout, "The body did not come in time"),
+            Self::BodyTimeout => (Code::RequestTimeout, "The body did not arrive in time"),
             Self::UnsupportedMediaType(_) => (Code::UnsupportedMediaType, "The body's media type is not supported"),
             Self::ForeignOrigin => (Code::ForeignOrigin, "A page of another website may not do this"),
-            Self::ForeignHost => (Code::ForeignHost, "This gateway has another name"),
+            Self::ForeignHost => (Code::ForeignHost, "This host name is not allowed"),
             Self::AccountsNeeded => (Code::AccountsNeeded, "This server has no accounts"),
             Self::NotAdmitted(_) => (Code::SsoRefused, "The sign-in is refused"),
             Self::DirectoryFailed(_) => (Code::DirectoryFailed, "The company's directory has failed"),
             Self::ProviderFailed(_) => (Code::ProviderFailed, "Single sign-on failed"),
             Self::PasswordNeeded => (Code::PasswordNeeded, "This needs your password"),
-            Self::TooManyStreams { .. } => (Code::TooManyStreams, "Too many clients follow events here"),
+            Self::TooManyStreams { .. } => (Code::TooManyStreams, "This gateway has too many event streams"),
             Self::TooManyOwnStreams { .. } => (Code::TooManyStreams, "This user has too many streams here"),
-            Self::WrongPassword => (Code::WrongPassword, "The handle or the password is wrong"),
+            Self::WrongPassword => (Code::WrongPassword, "The username or the password is wrong"),
             Self::TooManyTries { .. } => (Code::TooManyTries, "Too many wrong passwords"),
             Self::TooManyRequests { .. } => (Code::TooManyRequests, "This client sends too many requests"),
-            Self::TooMuchMemory { .. } => (Code::TooManyRequests, "This client has too much data under way"),
-            Self::TooOften { .. } => (Code::TooManyRequests, "This client has made this call too often"),
+            Self::TooMuchMemory { .. } => (Code::TooManyRequests, "This client has too much data in flight"),
+            Self::TooOften { .. } => (Code::TooManyRequests, "This client has used this endpoint too often"),
             Self::Interaction(code, _) => (*code, "The interaction with the app failed"),
-            Self::ThreadMoved { .. } => (Code::ThreadMoved, "The thread has moved on"),
-            Self::WaitYourTurn { .. } => (Code::WaitYourTurn, "Many people arrive at once"),
-            Self::MailOff => (Code::MailOff, "This gateway sends no mail"),
+            Self::ThreadMoved { .. } => (Code::ThreadMoved, "The thread has new replies"),
+            Self::WaitYourTurn { .. } => (Code::WaitYourTurn, "Too many people are connecting at once"),
+            Self::MailOff => (Code::MailOff, "Email is not configured on this gateway"),
             Self::DeviceNotFound => (Code::DeviceNotFound, "There is no such device"),
             Self::DeadLink => (Code::DeadLink, "This link cannot be used any more"),
             Self::EditsOff => (Code::EditsOff, "Messages cannot be edited or deleted at this gateway"),
             Self::WebhookAccountTaken => (Code::WebhookAccountTaken, "A person has the account of webhooks"),
             Self::JoinForOther => (Code::UserNotFound, "This user cannot be added"),
-            Self::Unfit => (Code::NoPrimary, "Another machine would serve better"),
+            Self::Unfit => (Code::NoPrimary, "This machine is not ready to serve requests"),
             // A read that has panicked stays `internal`, because it may follow a write that has taken effect.
             Self::Operation { error: OperationError::Panicked, key: Some(_) } => {
-                (Code::WriteFailed, "The cluster cannot take this write")
+                (Code::WriteFailed, "The cluster cannot apply this write")
             }
             Self::Operation { error, .. } => operation_row(error),
             Self::Internal(_) => (Code::Internal, "The gateway failed"),
@@ -207,22 +207,23 @@ impl ApiError {
         match self {
             Self::Malformed(reason) | Self::Interaction(_, reason) | Self::NotAdmitted(reason) | Self::DirectoryFailed(reason) => reason.clone(),
             Self::InvalidArgument(invalid) => invalid.reason.clone(),
-            Self::NotFound => "no call of the API has this path".to_owned(),
+            Self::NotFound => "no endpoint of the API has this path".to_owned(),
             Self::MethodNotAllowed { allow } => format!("allowed here: {allow}"),
-            Self::BodyTooLarge { bytes_max } => format!("a body has at most {bytes_max} bytes"),
-            Self::HeaderTooLarge { bytes_max } => format!("a header has at most {bytes_max} bytes"),
+            Self::BodyTooLarge { bytes_max } => format!("a body may have at most {bytes_max} bytes"),
+            Self::HeaderTooLarge { bytes_max } => format!("a header may have at most {bytes_max} bytes"),
             Self::ThreadMoved { .. } => "the thread has new replies; read them, and post again with the id of the newest one in `last_seen_id`".to_owned(),
-            Self::JoinForOther => "only a member adds others, and only active accounts; join first, and check the handle".to_owned(),
+            Self::JoinForOther => "only members can add people, and only active accounts; join first, and check the username".to_owned(),
             Self::FileTooLarge { bytes_max } => {
-                format!("a file has at most {bytes_max} bytes; send a smaller one, or raise files.max_file_bytes with `lockstep set files`")
+                format!("a file may have at most {bytes_max} bytes; send a smaller one, or raise files.max_file_bytes with `lockstep set files`")
             }
             Self::RangeNotSatisfiable { bytes } => format!("the file has {bytes} bytes; ask for a range within them"),
             Self::BodyTimeout => "the connection is closed; send the request again".to_owned(),
             Self::ForeignOrigin => {
                 "to allow it, add the website's origin to the setting gateway.allowed_origins".to_owned()
             }
-            Self::ForeignHost => "an open cluster answers browsers only at an IP address, at localhost, and at the host of the \
-                                  setting gateway.url; use one of them, or set gateway.url to this address"
+            Self::ForeignHost => "a cluster without accounts responds to browsers only at an IP address, at localhost, \
+                                  and at the host of the setting gateway.url; use one of them, or set gateway.url to \
+                                  this URL"
                 .to_owned(),
             Self::AccountsNeeded => "without accounts, a gateway serves only its own machine; turn them on with `lockstep auth on`, \
                                      or set `gateway.allow_remote_without_accounts = true` to let anybody read and post"
@@ -230,28 +231,28 @@ impl ApiError {
             Self::ProviderFailed(fault) => format!("single sign-on failed at {fault}. Try again, or tell your admin"),
             Self::PasswordNeeded => "send your own password in the field `password`".to_owned(),
             Self::TooManyStreams { streams_max } => {
-                format!("this gateway follows events for {streams_max} clients at most; try another gateway")
+                format!("this gateway streams events to at most {streams_max} clients; try another gateway")
             }
             Self::TooManyOwnStreams { streams } => {
-                format!("you have {streams} streams and web sockets at this busy gateway; close some, or try another gateway")
+                format!("you have {streams} streams and WebSockets at this busy gateway; close some, or try another gateway")
             }
-            Self::WrongPassword => "the handle or the password is wrong; an admin can make a link for a new password".to_owned(),
-            Self::MailOff => "this server sends no mail; ask an admin. An operator turns mail on with `lockstep set mail`".to_owned(),
+            Self::WrongPassword => "the username or the password is wrong; an admin can create a password reset link".to_owned(),
+            Self::MailOff => "email is not configured on this server; ask an admin. An operator can configure it with `lockstep set mail`".to_owned(),
             Self::DeviceNotFound => "you have no such device; turn notifications on there again".to_owned(),
             Self::TooManyTries { seconds } | Self::TooOften { seconds } | Self::WaitYourTurn { seconds } => format!("try again in {seconds} s"),
             Self::TooManyRequests { max } => {
-                format!("at most {max} a second are answered; the setting gateway.requests_per_second_max changes that")
+                format!("the rate limit is {max} requests a second; the setting gateway.requests_per_second_max changes that")
             }
             Self::TooMuchMemory { bytes_max } => format!(
-                "unfinished requests and unread answers may hold {} MiB of this gateway; finish or close some, and try again",
+                "unfinished requests and unread responses may hold {} MiB of this gateway; finish or close some, and try again",
                 bytes_max >> 20
             ),
-            Self::DeadLink => "the link was used, replaced, or is too old; ask for a new one".to_owned(),
+            Self::DeadLink => "the link was used, was replaced, or has expired; ask for a new one".to_owned(),
             Self::WebhookAccountTaken => WEBHOOK_ACCOUNT_TAKEN.to_owned(),
-            Self::EditsOff => "this cluster is open, so nobody checks the names of authors; the setting `channels.edit = true` of the \
-                               gateway allows it all the same"
+            Self::EditsOff => "this cluster has no accounts, so the names of authors are not verified; the setting \
+                               `channels.edit = true` of the gateway allows it anyway"
                 .to_owned(),
-            Self::Unfit => "this machine is set aside, or does not hear the primary; use another gateway".to_owned(),
+            Self::Unfit => "this machine is set aside, or cannot reach the primary; use another gateway".to_owned(),
             Self::Operation { error, .. } => operation_detail(error),
             Self::UnsupportedMediaType(reason) | Self::Internal(reason) => (*reason).to_owned(),
         }
@@ -297,7 +298,7 @@ impl ApiError {
         let (code, title) = self.row();
         let status = status_of(code);
         let code = code.name();
-        let news = if let Self::ThreadMoved { replies, has_more } = self { Some((replies, *has_more)) } else { None };
+        let moved = if let Self::ThreadMoved { replies, has_more } = self { Some((replies, *has_more)) } else { None };
         let problem = Problem {
             r#type: format!("urn:lockstep:error:{code}"),
             title,
@@ -306,8 +307,8 @@ impl ApiError {
             code,
             field: self.field().map(brief),
             idempotency_key: self.key_to_retry_with(),
-            replies: news.and_then(|(replies, _)| serde_json::from_str(replies).ok()),
-            has_more: news.map(|(_, has_more)| has_more),
+            replies: moved.and_then(|(replies, _)| serde_json::from_str(replies).ok()),
+            has_more: moved.map(|(_, has_more)| has_more),
         };
         serde_json::to_string(&problem).unwrap_or_default()
     }
@@ -330,13 +331,13 @@ const TAKEN_NAMES: [Code; 6] =
 
 fn operation_row(error: &OperationError) -> (Code, &'static str) {
     match error {
-        OperationError::NotPrimary { .. } => (Code::NoPrimary, "No data node leads"),
+        OperationError::NotPrimary { .. } => (Code::NoPrimary, "The cluster has no primary"),
         OperationError::TooFewReplicas { .. } => (Code::TooFewReplicas, "Too few data nodes hold the data"),
-        OperationError::Overloaded => (Code::Overloaded, "Too much waits already"),
+        OperationError::Overloaded => (Code::Overloaded, "The server is overloaded"),
         OperationError::Aborted => (Code::Aborted, "It never took effect and never will"),
         OperationError::OutcomeUnknown => (Code::OutcomeUnknown, "It may have taken effect"),
         OperationError::Panicked => (Code::Internal, "A data node failed"),
-        OperationError::KeyReused => (Code::KeyReused, "This idempotency key stands for another request"),
+        OperationError::KeyReused => (Code::KeyReused, "This idempotency key was used for another request"),
         OperationError::ChannelNotFound { .. } => (Code::ChannelNotFound, "There is no such channel"),
         OperationError::MessageNotFound { .. } => (Code::MessageNotFound, "There is no such message"),
         OperationError::TooManyStars { .. } => (Code::TooManyStars, "Too many others have starred this message"),
@@ -344,12 +345,12 @@ fn operation_row(error: &OperationError) -> (Code, &'static str) {
         OperationError::Refused(refusal) => {
             let code = refusal.code();
             let title = match status_of(code) {
-                StatusCode::BAD_REQUEST if code == Code::InvalidOnCall => "This breaks a rule of on-call",
-                StatusCode::UNAUTHORIZED => "This needs a user who has signed in",
+                StatusCode::BAD_REQUEST if code == Code::InvalidOnCall => "The on-call request is invalid",
+                StatusCode::UNAUTHORIZED => "Sign-in is required",
                 StatusCode::FORBIDDEN => "This user may not do this",
                 StatusCode::NOT_FOUND => "There is nothing of this name",
                 _ if TAKEN_NAMES.contains(&code) => "This name is taken",
-                _ => "The present state does not allow this",
+                _ => "The current state does not allow this",
             };
             (code, title)
         }
@@ -359,15 +360,15 @@ fn operation_row(error: &OperationError) -> (Code, &'static str) {
 fn operation_detail(error: &OperationError) -> String {
     match error {
         OperationError::NotPrimary { .. } => {
-            "no data node leads at the moment; this request did nothing, ask again".to_owned()
+            "the cluster has no primary at the moment; this request had no effect, so try again".to_owned()
         }
         OperationError::Aborted => {
-            "it never took effect and never will. To try again, send it with a new Idempotency-Key: the old key is answered with this \
-             error for as long as it is kept"
+            "it never took effect and never will. To try again, send it with a new Idempotency-Key: the old key \
+             returns this error for as long as it is kept"
                 .to_owned()
-        },
+        }
         OperationError::OutcomeUnknown => {
-            "it may have taken effect; the same request with the same Idempotency-Key tells which".to_owned()
+            "it may have taken effect; to find out, repeat the request with the same Idempotency-Key".to_owned()
         }
         OperationError::TooFewReplicas { .. }
         | OperationError::Overloaded
@@ -383,7 +384,7 @@ fn operation_detail(error: &OperationError) -> String {
 
 impl From<Panicked> for ApiError {
     fn from(Panicked: Panicked) -> Self {
-        Self::Internal("a bug in Lockstep has ended this request; the admins are told, and the log has the cause")
+        Self::Internal("a bug in Lockstep has aborted this request; the admins are notified, and the log has the cause")
     }
 }
 

@@ -1,11 +1,17 @@
 //! Identifies the caller of a request: the owner of its token, a user that a sign-in proxy names, or a claimed name.
+//! `Lockstep-User` has 1 to 80 visible ASCII characters. A server without accounts also checks tokens, and ignores any
+//! other content of `Authorization`.
 //!
-//! The gateway caches the owner of a token, because the owner never changes. The primary decides whether the token is
-//! still valid: each request carries the token's hash. So every gateway refuses a revoked token at once. `may_see_cluster`
-//! has an exception.
+//! The gateway caches the owner of a token, because the owner never changes. Each request carries the token's hash, and
+//! the primary decides whether the token is still valid, so every gateway refuses a revoked token at once. The one
+//! exception is `may_see_cluster`: while no primary responds within 200 ms, a gateway that has cached the token still
+//! shows it the cluster's state.
 //!
-//! The limits apply before the caller is proven. So a request also has a client, which follows from its headers and the
-//! cache alone. It is derived once, and changes only when the primary has judged the request's token.
+//! Rate limits apply before the caller is authenticated. A request therefore also has a client, which follows from its
+//! headers and the cache alone, and changes only when the primary has checked the token. An unknown token counts for
+//! its IP address until then, except while the request waits for that lookup. This lets a whole office switch gateways
+//! at once, and only invalid tokens use up its rate limit. A token in the path or the body, such as a webhook's, counts
+//! only for memory.
 
 use crate::auth::secrets::{TOKEN_PREFIX, hash, without_slack_prefix};
 use crate::error::{ApiError, ServiceError};

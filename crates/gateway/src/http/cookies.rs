@@ -1,6 +1,8 @@
 //! The cookies of a browser: its token, or in a cluster without accounts its user's name.
 //!
-//! With HTTPS, the token's cookie has the prefix `__Host-`, so that a neighbouring subdomain cannot set it.
+//! If `gateway.url` begins with `https`, cookies are `Secure`, and the token's cookie has the prefix `__Host-`, so that
+//! a neighbouring subdomain cannot plant a session. Responses under a host name then have `Strict-Transport-Security`
+//! for a year, without subdomains.
 //!
 //! Not here: which websites may use a cookie (`origins.rs`).
 
@@ -34,7 +36,7 @@ fn value(headers: &HeaderMap, name: &str) -> Option<String> {
     let cookies = headers.get_all(COOKIE).filter_map(|cookies| cookies.to_str().ok()).flat_map(|all| all.split(';'));
     let mut named = cookies.filter_map(|cookie| cookie.trim().strip_prefix(name)?.strip_prefix('='));
     let first = named.next()?;
-    // A neighbouring subdomain can plant a second cookie of this name, and nothing tells which one is ours.
+    // A neighbouring subdomain can plant a second cookie of this name, and nothing shows which one is ours.
     if name == TOKEN && named.any(|other| other != first) {
         return None;
     }

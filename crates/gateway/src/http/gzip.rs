@@ -24,7 +24,7 @@ pub fn is_declared(headers: &HeaderMap) -> Result<bool, ApiError> {
         [] => Ok(false),
         [name] if name == b"gzip" || name == b"x-gzip" => Ok(true),
         _ => Err(ApiError::UnsupportedMediaType(
-            "the only Content-Encoding that is read is gzip; send the body with gzip, or as it is",
+            "the only supported Content-Encoding is gzip; send the body with gzip, or uncompressed",
         )),
     }
 }

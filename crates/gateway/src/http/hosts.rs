@@ -1,8 +1,12 @@
-//! The host names at which a gateway answers browsers: former names, and those of a cluster without accounts.
+//! The host names at which a gateway responds to browsers: former names, and those of a cluster without accounts.
 //!
-//! A website can point its own name at 127.0.0.1 or at an address of the intranet (DNS rebinding). The browser then
-//! takes the gateway for a part of that website. The header `Host` still has the website's name, so the gateway refuses
-//! it. A cluster with accounts needs no such check, because the website has no token.
+//! A website can point its own name at 127.0.0.1 or at an IP address of the intranet (DNS rebinding). The browser then
+//! treats the gateway as part of that website, but the header `Host` still has the website's name. A cluster without
+//! accounts therefore responds to browsers only at an IP address, at `localhost`, and at the hosts of `gateway.url` and
+//! `gateway.allowed_origins`. A cluster with accounts needs no such check, because the website has no token.
+//!
+//! A browser is recognized by `User-Agent`, `Sec-Fetch-Site` and, except for WebSockets, `Origin`. A browser that lets
+//! pages change `User-Agent` can still read over plain HTTP, and only accounts prevent that.
 
 use crate::auth::origins::FETCH_SITE;
 use crate::error::ApiError;
@@ -27,8 +31,8 @@ pub fn own_address(api: &ClientApi, request: &HttpRequest) -> String {
     format!("{}/{}", api.url, path.trim_start_matches('/'))
 }
 
-/// Sends a browser that opens the page at a former name to today's. Programs stay, because most would drop their token
-/// at a redirect. It is temporary, because browsers keep a permanent one after the operator has gone back.
+/// Sends a browser that opens the web app at a former name to today's. Programs stay, because most would drop their
+/// token at a redirect. It is temporary, because browsers keep a permanent one after the operator has gone back.
 pub fn leave_former_name(api: &ClientApi, request: &HttpRequest) -> Option<HttpResponse> {
     let is_former = api.former_hosts.get()?.contains(&asked_name(request.headers())?);
     let redirect = || HttpResponse::TemporaryRedirect().insert_header((LOCATION, own_address(api, request))).finish();
@@ -46,7 +50,7 @@ pub async fn check(api: &ClientApi, request: &HttpRequest, is_socket: bool) -> R
     if is_foreign && !Box::pin(api.service.learn_of_accounts()).await { Err(ApiError::ForeignHost) } else { Ok(()) }
 }
 
-/// Over plain HTTP, only `User-Agent` marks a page's read of its own origin. The web socket libraries of some programs
+/// Over plain HTTP, only `User-Agent` marks a page's read of its own origin. The WebSocket libraries of some programs
 /// send `Origin`. So `User-Agent` decides for a socket, where a script cannot change it.
 fn is_from_browser(headers: &HeaderMap, is_socket: bool) -> bool {
     let agent = headers.get(USER_AGENT).and_then(|agent| agent.to_str().ok()).unwrap_or_default();

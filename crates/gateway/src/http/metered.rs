@@ -18,7 +18,7 @@ use lockstep_protocol::panic_boundaries::{self, PanicBoundary, Panicked};
 use std::pin::Pin;
 use std::task::{Context, Poll, ready};
 
-/// The HTTP library copies each part of an answer into its own buffer, which nothing counts. So parts are small.
+/// The HTTP library copies each part of a response into its own buffer, which nothing counts. So parts are small.
 const PART_BYTES: usize = 32 << 10;
 /// An upload is passed on while it arrives, so it holds at most this much.
 pub const UPLOAD_BYTES_HELD: usize = 2 << 20;
@@ -75,7 +75,7 @@ pub fn refusal(error: &PayloadError) -> Option<ApiError> {
     error.get_ref()?.downcast_ref::<Refused>().map(|refused| refused.0.clone())
 }
 
-/// Counts the answer until the client has read it. A large one that has no room fails if `may_refuse`.
+/// Counts the response until the client has read it. A large one that has no room fails if `may_refuse`.
 pub fn response(
     response: HttpResponse,
     budget: impl FnOnce() -> Budget,

@@ -1,4 +1,4 @@
-//! The transport of all web sockets (RFC 6455), with a bound on the memory in both directions.
+//! The transport of all WebSockets (RFC 6455), with a bound on the memory in both directions.
 //!
 //! The codec is actix-http's. It compares a frame with its limit only after it has buffered the whole frame. So this
 //! file checks the announced length first. It also joins fragments.
@@ -194,7 +194,7 @@ pub fn accept(
     budget: &Budget,
 ) -> Result<(HttpResponse, Writer, Reader), ApiError> {
     let mut response = ws::handshake(request.head())
-        .map_err(|error| ApiError::Malformed(format!("this path is for web sockets: {error}")))?;
+        .map_err(|error| ApiError::Malformed(format!("this path is for WebSockets: {error}")))?;
     let (writer, parts) = writer::open(request.extensions_mut().remove::<Shortcut>(), budget);
     let body = acceptor::keep_alive(BodyStream::new(parts));
     let response = HttpResponse::from(response.finish().set_body(body)).map_into_boxed_body();

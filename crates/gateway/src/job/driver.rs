@@ -41,7 +41,7 @@ pub async fn drive<J: Job>(mut new: impl FnMut() -> Option<J>, api: web::Data<Cl
 
         runs.failed.fetch_add(1, Ordering::Relaxed);
         api.service.job_failures.fails(J::NAME, BUG.to_owned());
-        log::error!("{}: a bug has ended this job. It begins anew in {} s", J::NAME, PANIC_PAUSE.as_secs());
+        log::error!("{}: a bug has stopped this job. It restarts in {} s", J::NAME, PANIC_PAUSE.as_secs());
         sleep(PANIC_PAUSE).await;
     }
 }

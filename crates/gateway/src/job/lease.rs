@@ -62,8 +62,8 @@ pub struct Lease<'a> {
     pub number: Timestamp,
     /// As the former holder left it.
     pub found: Progress,
-    trouble: RefCell<Option<LastError>>,
-    /// Whether the server of `trouble` has taken a delivery since its last fault.
+    last_error: RefCell<Option<LastError>>,
+    /// Whether the server of `last_error` has taken a delivery since its last fault.
     has_recovered: Cell<bool>,
     delivered_at: Cell<Option<Instant>>,
     /// It outlasts this lease.
@@ -103,7 +103,7 @@ pub(super) async fn acquire<'a>(
         api,
         job,
         number,
-        trouble: found.trouble.clone().into(),
+        last_error: found.trouble.clone().into(),
         has_recovered: false.into(),
         delivered_at: None.into(),
         offer,
@@ -141,7 +141,7 @@ impl Lease<'_> {
         }
     }
 
-    /// The place in the events at which the former holder has stopped.
+    /// The position in the events at which the former holder has stopped.
     pub fn found_position(&self) -> Option<Position> {
         self.found.position.as_ref()?.as_str().parse().ok()
     }
@@ -192,29 +192,29 @@ impl Lease<'_> {
     /// The deliveries that wait for a retry, and the last error.
     pub fn report(&self) -> (u32, Option<LastError>) {
         let retrying = self.counts().retrying.load(Ordering::Relaxed).try_into().unwrap_or(u32::MAX);
-        let is_current = |trouble: &LastError| {
-            retrying > 0 || (!self.has_recovered.get() && now().0.abs_diff(trouble.at.0) < LAST_ERROR_KEPT_US)
+        let is_current = |last_error: &LastError| {
+            retrying > 0 || (!self.has_recovered.get() && now().0.abs_diff(last_error.at.0) < LAST_ERROR_KEPT_US)
         };
-        (retrying, self.trouble.borrow().clone().filter(is_current))
+        (retrying, self.last_error.borrow().clone().filter(is_current))
     }
 
     pub fn record_success(&self, host: &str) {
         self.counts().sent.fetch_add(1, Ordering::Relaxed);
         self.delivered_at.set(Some(Instant::now()));
-        if self.trouble.borrow().as_ref().is_some_and(|trouble| trouble.host == host) {
+        if self.last_error.borrow().as_ref().is_some_and(|last_error| last_error.host == host) {
             self.has_recovered.set(true);
         }
     }
 
     pub fn record_fault(&self, fault: &OutgoingError) {
         self.counts().failed.fetch_add(1, Ordering::Relaxed);
-        let mut trouble = self.trouble.borrow_mut();
+        let mut last_error = self.last_error.borrow_mut();
         self.has_recovered.set(false);
         // A changed cause is stored sooner, because an operator may be trying settings.
         let kept_us = |known: &LastError| LAST_ERROR_RENEWAL_US / if known.cause == fault.cause { 1 } else { 12 };
-        if trouble.as_ref().is_none_or(|known| now().0.abs_diff(known.at.0) > kept_us(known)) {
+        if last_error.as_ref().is_none_or(|known| now().0.abs_diff(known.at.0) > kept_us(known)) {
             log::warn!("{}: {fault}", self.job.as_str());
-            *trouble = Some(LastError { at: now(), host: fault.host.clone(), cause: fault.cause.clone() });
+            *last_error = Some(LastError { at: now(), host: fault.host.clone(), cause: fault.cause.clone() });
         }
     }
 }

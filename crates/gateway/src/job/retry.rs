@@ -22,7 +22,7 @@ pub async fn until_stored<T>(
             Ok(Ok(answer)) => return Some(answer),
             Ok(Err(_)) => tokio::time::sleep(PAUSE).await,
             Err(Panicked) => {
-                service.job_failures.fails(job, "a bug keeps the cluster from taking one of its writes".to_owned());
+                service.job_failures.fails(job, "a bug keeps the cluster from applying one of its writes".to_owned());
                 return None;
             }
         }

@@ -1,4 +1,4 @@
-//! The line of the people who open the page. It lets them in at the rate that the primary can serve.
+//! The queue of the people who open the web app. It admits them at the rate that the primary can serve.
 //!
 //! Up to `ARRIVALS_PER_TICK` users pass in a tick, and fewer as the gateway's reads pile up. A user who must wait
 //! gets a number, which lasts until the user's turn, or for `PLACE_KEPT` after the last request. The lowest number with
@@ -179,7 +179,7 @@ impl Arrivals {
 }
 
 impl QueueSlot<'_> {
-    /// Waits for the user's turn. False if the full line sends the request away.
+    /// Waits for the user's turn. False if the queue is full and refuses the request.
     pub async fn turn(&mut self) -> bool {
         (&mut self.turn).await.is_ok()
     }

@@ -17,7 +17,7 @@ use tokio::sync::OwnedSemaphorePermit;
 pub(crate) struct EventBytesLimit(Arc<KeyedSemaphore<(ClientKey, bool), LARGE_WRITES_MAX>>);
 
 impl EventBytesLimit {
-    /// Waits until the operation may be sent. Callers without a proof never wait, because nothing tells them apart.
+    /// Waits until the operation may be sent. Unauthenticated callers never wait, because they look alike.
     pub(crate) async fn acquire(&self, operation: &Operation) -> Option<OwnedSemaphorePermit> {
         if operation.proof == Proof::Claimed || operation.action.weight() < LARGE_WRITE_BYTES {
             return None;
@@ -40,7 +40,7 @@ fn bytes_of(outcome: &Outcome) -> usize {
     notes + outcome.message().map_or(0, |message| message.text.as_str().len() + stars(&message.starred_by))
 }
 
-/// Gives the permit back, later for a large message. The answer does not wait for that.
+/// Gives the permit back, later for a large message. The response does not wait for that.
 pub(crate) fn release(permit: OwnedSemaphorePermit, outcome: &Outcome) {
     let bytes = bytes_of(outcome);
     if bytes >= LARGE_WRITE_BYTES {

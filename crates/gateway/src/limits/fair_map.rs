@@ -70,8 +70,8 @@ impl<O: Clone + Ord, K: Clone + Ord, V> FairMap<O, K, V> {
 
     /// The new entry always stays, also if its key is the oldest.
     pub fn insert_within(&mut self, capacity: Capacity, owner: O, key: K, value: V) {
-        let needs_place = self.entries.len() >= capacity.entries_max && !self.entries.contains_key(&key);
-        if needs_place && let Some(dropped) = self.next_to_drop(capacity.share).cloned() {
+        let needs_slot = self.entries.len() >= capacity.entries_max && !self.entries.contains_key(&key);
+        if needs_slot && let Some(dropped) = self.next_to_drop(capacity.share).cloned() {
             self.remove(&dropped);
         }
         self.insert(owner, key, value);

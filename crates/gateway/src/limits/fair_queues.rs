@@ -1,6 +1,6 @@
-//! Lets users take turns at the queues between a gateway and the data nodes.
+//! Fair queuing among users for the queues between a gateway and the data nodes.
 //!
-//! Each queue serves in the order of arrival. A user has only a few places in it, and further work waits here.
+//! Each queue serves in the order of arrival. A user has only a few slots in it, and further work waits here.
 //! The jobs serve all users, so their work never waits behind one user's. The parent module has the rules.
 
 use super::semaphore::KeyedSemaphore;
@@ -41,7 +41,7 @@ impl FairQueues {
         Box::pin(self.wait_for_request(user, TURN_WAIT_MAX)).await
     }
 
-    /// Without a primary, each request ahead keeps its place for the whole `gateway.request_timeout_ms`.
+    /// Without a primary, each request ahead keeps its slot for the whole `gateway.request_timeout_ms`.
     async fn wait_for_request(
         &self,
         user: &UserName,

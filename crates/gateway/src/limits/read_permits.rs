@@ -76,8 +76,8 @@ impl ReadPermits {
         Arc::strong_count(&self.backlog) - 1
     }
 
-    /// Waits until the query may be sent. Keep the result until its answer. Callers without a proof never wait, because
-    /// nothing tells them apart.
+    /// Waits until the query may be sent. Keep the result until its response. Callers without a proof never wait,
+    /// because nothing tells them apart.
     pub(crate) async fn take(&self, query: &Query) -> Option<ReadPermit> {
         let caller = query.split().0?;
         if !query.is_page() {

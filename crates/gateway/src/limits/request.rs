@@ -10,7 +10,7 @@ pub struct ClientLimits {
     pub header_timeout_ms: u64,
     pub body_timeout_ms: u64,
     pub header_bytes_max: usize,
-    /// Applies before and after decompression, and to each web socket message. An upload has its own limit.
+    /// Applies before and after decompression, and to each WebSocket message. An upload has its own limit.
     pub body_bytes_max: usize,
     pub connections_max: usize,
     pub connections_per_address_max: usize,

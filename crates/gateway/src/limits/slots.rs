@@ -1,4 +1,4 @@
-//! Shares a gateway's slots for streams and web sockets among its users.
+//! Shares a gateway's slots for streams and WebSockets among its users.
 //!
 //! One user may take many slots, as a bridge or a load test does, but only from the first half. The second half is kept
 //! for users who have few.

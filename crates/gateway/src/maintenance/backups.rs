@@ -31,7 +31,7 @@ pub struct Claim {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Backups {
-    /// The cluster and the place of `catalog`. A restored cluster begins a series of its own.
+    /// The cluster and the destination of `catalog`. A restored cluster begins a series of its own.
     owner: (String, String),
     pub catalog: Catalog,
     pub claim: Option<Claim>,
@@ -39,7 +39,7 @@ pub struct Backups {
     pub failed_at: BTreeMap<String, Timestamp>,
     /// The last failure with its gateway. Only a success ends it, and not a try that is still running.
     pub problem: Option<(String, LastError)>,
-    /// The number of the last request for a backup out of turn, and of the last one that was served.
+    /// The number of the last request for an unscheduled backup, and of the last one that was served.
     pub request: u64,
     pub served: u64,
     /// The last request that wants all parts checked.
@@ -80,12 +80,12 @@ fn owner(plan: &BackupPlan, cluster: ClusterId) -> (String, String) {
 }
 
 impl Backups {
-    /// The backups at the plan's place, the oldest first.
+    /// The backups at the plan's destination, the oldest first.
     pub fn made(&self, plan: &BackupPlan) -> &[Made] {
         if self.owner.1 == plan.place.to_string() { &self.catalog.backups } else { &[] }
     }
 
-    /// Whether this cluster has made a backup at the plan's place. Only then does `catalog` have its own series.
+    /// Whether this cluster has made a backup at the plan's destination. Only then does `catalog` have its own series.
     pub fn has_begun(&self, plan: &BackupPlan, cluster: ClusterId) -> bool {
         self.owner == owner(plan, cluster) && !self.catalog.backups.is_empty()
     }
@@ -108,7 +108,7 @@ impl Backups {
         self.request
     }
 
-    /// After a change of the settings, a running backup may go to the former place, or have the former key.
+    /// After a change of the settings, a running backup may go to the former destination, or have the former key.
     pub fn begin_again(&mut self) -> u64 {
         self.claim = None;
         self.request()
@@ -119,7 +119,7 @@ impl Backups {
         self.problem = None;
     }
 
-    /// The place of the last backups, also after they were turned off.
+    /// The destination of the last backups, also after they were turned off.
     pub fn last_place(&self) -> Option<&str> {
         (!self.owner.1.is_empty()).then_some(self.owner.1.as_str())
     }
@@ -202,10 +202,10 @@ impl Backups {
     }
 
     /// A failure does not answer a request that came after the try had begun.
-    pub fn fail(&mut self, id: u64, trouble: LastError) {
+    pub fn fail(&mut self, id: u64, last_error: LastError) {
         if let Some(claim) = self.claim.take_if(|claim| claim.id == id).filter(|claim| claim.request == self.request) {
-            self.failed_at.insert(claim.gateway.clone(), trouble.at);
-            self.problem = Some((claim.gateway, trouble));
+            self.failed_at.insert(claim.gateway.clone(), last_error.at);
+            self.problem = Some((claim.gateway, last_error));
         }
     }
 

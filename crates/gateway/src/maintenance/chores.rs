@@ -45,7 +45,8 @@ impl Chores {
         self.0.get(chore).is_some_and(|results| results.contains_key(process))
     }
 
-    /// Gives `process` the turn to restart, also in place of `abandoned`. The error is another process that has it.
+    /// Gives `process` the permission to restart, also instead of `abandoned`. The error is another process that has
+    /// it.
     pub fn claim_restart(&mut self, process: &str, abandoned: Option<&str>) -> Result<(), String> {
         let turn = self.0.entry(RESTART.to_owned()).or_default();
         if let Some(other) = turn.keys().find(|holder| *holder != process && Some(holder.as_str()) != abandoned) {

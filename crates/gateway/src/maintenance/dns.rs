@@ -94,8 +94,8 @@ fn machine_name_problems(machines: &[Machine<'_>]) -> Vec<String> {
     let problem = |(place, Machine { gateway, host, tries }): (usize, &Machine<'_>)| {
         let Some(host) = host else {
             return Some(format!(
-                "{gateway} has no name of its own, so its pages cannot go on elsewhere. \
-                 Run `sudo lockstep service install --subdomain NAME` there"
+                "{gateway} has no name of its own, so its web apps cannot fail over to another machine. Run `sudo \
+                 lockstep service install --subdomain NAME` there"
             ));
         };
         let [(address, true)] = tries[..] else {
@@ -120,7 +120,7 @@ fn team_name_problem(host: &str, tries: &[(IpAddr, bool)], gateways: usize) -> O
     }
     if !down.is_empty() {
         return Some(format!(
-            "{host} points to {down}, which does not answer from here. Start that machine, or delete its A record"
+            "{host} points to {down}, which does not respond from here. Start that machine, or delete its A record"
         ));
     }
     (tries.len() < gateways).then(|| {
@@ -143,7 +143,7 @@ mod tests {
         };
         assert_eq!(said(&[true, true, true], 3), "");
         assert!(said(&[true], 3).starts_with("people reach only 10.0.0.1, but 3 machines"));
-        assert!(said(&[true, false, true], 2).contains("points to 10.0.0.2, which does not answer"));
+        assert!(said(&[true, false, true], 2).contains("points to 10.0.0.2, which does not respond"));
         assert!(said(&[], 2).contains("finds no address"));
     }
 

@@ -42,8 +42,8 @@ impl Status {
         if is_on { failure.map_or(Self::On, Self::Fails) } else { Self::Off }
     }
 
-    pub fn with_last_error(is_on: bool, trouble: Option<&LastError>) -> Self {
-        Self::new(is_on, trouble.map(|LastError { host, cause, .. }| format!("{host}: {cause}")))
+    pub fn with_last_error(is_on: bool, last_error: Option<&LastError>) -> Self {
+        Self::new(is_on, last_error.map(|LastError { host, cause, .. }| format!("{host}: {cause}")))
     }
 
     pub fn of_lease(stored: &Stored, name: JobName) -> Self {

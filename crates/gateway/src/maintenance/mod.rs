@@ -1,10 +1,10 @@
 //! The things that an operator looks after: settings, backups, machines, and what is wrong with them.
 //!
 //! A *finding* is either a *problem*, which is broken now, or a *risk*, which works today but will hurt on a bad day.
-//! Every 10 s, each gateway lists the findings, and the live gateway with the first name tells the admins. They get a
-//! direct message from the bot `lockstep:bot`, for which no token works. A problem also causes an email, and a message
-//! when it is over. Only a risk can be accepted. The rules for risks read all accounts and tokens, so they run once a
-//! minute.
+//! Every 10 s, each gateway lists the findings, and the live gateway with the first name notifies the admins. They get
+//! a direct message from the bot `lockstep:bot`, for which no token works. A problem also causes an email, and a
+//! message when it is over. Only a risk can be accepted. The rules for risks read all accounts and tokens, so they run
+//! once a minute.
 //!
 //! A problem keeps its id while it lasts. To add a kind of problem, give it a grace time in `problems::Kind`, and a
 //! rule in `of_machines.rs`, `of_services.rs` or `crates/alerts/src/problems.rs`.

@@ -16,6 +16,9 @@
 //!   listening, but it could write to this record, just as it could create an admin.
 //! - Keys that are stored with the data stay the same, such as those for pushes, the bucket and the client port.
 //! - A removed machine that starts afterwards cannot learn of its removal. It behaves like a machine without a quorum.
+//! - A machine with only a gateway must join again if it was absent during a rotation for so long that the data nodes
+//!   have forgotten it. They forget a stopped gateway whose witness has never voted after an hour, or when they
+//!   restart.
 //!
 //! Not here: the files and the encryption (`lockstep_setup::rotation`).
 

@@ -70,7 +70,7 @@ impl Child {
         };
 
         let Ok(Some(Report::Listening(bound))) = timeout(BUSY_MAX, child.next()).await else {
-            return Err("the media process has failed at its start".to_owned());
+            return Err("the media process failed during startup".to_owned());
         };
         let bound = bound?;
         (child.addresses, child.web_addresses) = port.addresses(bound).await;

@@ -30,7 +30,7 @@ pub struct Entry<'a> {
     pub applicant: Applicant,
     /// The only call that the person wants. Without it, a new one may begin.
     pub call: Option<Timestamp>,
-    /// The number under which the page has got an answer, but no connection.
+    /// The number under which the web app has got an answer, but no connection.
     pub unreachable: Option<u32>,
 }
 
@@ -140,6 +140,6 @@ async fn admit(
             format!("is refused: {fault}; send the SDP that docs/integrate/events.md describes"),
         )
         .into()),
-        Some(Reply::Presence(_)) | None => Err(unavailable("the call's server does not answer")),
+        Some(Reply::Presence(_)) | None => Err(unavailable("the call's server does not respond")),
     }
 }

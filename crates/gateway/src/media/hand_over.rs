@@ -26,7 +26,7 @@ const ROUNDS: u32 = 10;
 const ATTEMPTS_MAX: usize = 3;
 const OVERLAP_MAX: Duration = Duration::from_secs(5);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
-/// The media process needs this time to tell the pages.
+/// The media process needs this time to notify the web apps.
 const LAST_NOTICE: Duration = Duration::from_millis(200);
 
 pub(super) struct HandOver<'a> {
@@ -50,7 +50,7 @@ impl HandOver<'_> {
         }
 
         if timeout(HAND_OVER_MAX - LAST_NOTICE, self.move_all(&places)).await.is_err() {
-            log::warn!("calls: the move to another gateway takes too long; the pages will connect again");
+            log::warn!("calls: the move to another gateway takes too long; the web apps will reconnect");
         }
 
         self.seats.borrow_mut().dismiss_all();
@@ -60,7 +60,7 @@ impl HandOver<'_> {
 
     async fn move_all(&self, places: &[CallLocation]) {
         let Some(server) = self.substitute().await else {
-            log::info!("calls: no other gateway can take the calls; the pages will wait for one");
+            log::info!("calls: no other gateway can take the calls; the web apps will wait for one");
             return;
         };
 
@@ -101,7 +101,7 @@ impl HandOver<'_> {
             }
         }
 
-        log::warn!("calls: the cluster does not store the move of a call; its pages will connect again");
+        log::warn!("calls: the cluster does not store the move of a call; its web apps will reconnect");
         false
     }
 }

@@ -206,7 +206,7 @@ impl Host<'_> {
 
     fn end_if_silent_for(&mut self, silence: Duration) {
         if self.child.as_ref().is_some_and(|child| child.hangs(silence)) {
-            self.fail("the media process is silent, and is ended".to_owned());
+            self.fail("the media process does not respond, and is being stopped".to_owned());
         }
     }
 
@@ -221,7 +221,7 @@ impl Host<'_> {
     }
 
     fn handle_report(&mut self, report: Option<Report>) {
-        let Some(report) = report else { return self.fail("the media process has ended".to_owned()) };
+        let Some(report) = report else { return self.fail("the media process has exited".to_owned()) };
         let mut seats = self.shared.seats.borrow_mut();
         match report {
             Report::Answer(session, answer) => {

@@ -1,8 +1,8 @@
 //! Keeps a person on one device, also if two gateways carry their calls.
 //!
-//! A server tells all others of each admission. After a click, they dismiss the person's other device. After a return,
-//! a server that still reaches another device objects, and the returning one is dismissed. Nothing is repeated, because
-//! a late signal would displace a newer click.
+//! A server notifies all others of each admission. After a click, they dismiss the person's other device. After a
+//! return, a server that still reaches another device objects, and the returning one is dismissed. Nothing is repeated,
+//! because a late signal would displace a newer click.
 //!
 //! A lost signal leaves both devices connected, and two clicks at the same moment may disconnect both.
 

@@ -24,7 +24,7 @@ struct Seat {
     /// Whether the person has been connected to this call.
     has_entered: bool,
     is_reachable: bool,
-    /// The person is on another device. The seat ends as soon as its page can be told.
+    /// The person is on another device. The seat ends as soon as its web app can be notified.
     is_displaced: bool,
 }
 

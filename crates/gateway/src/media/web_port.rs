@@ -5,7 +5,7 @@
 use std::net::SocketAddr;
 
 const CANDIDATE: &str = "a=candidate:";
-/// The page's test of calls knows this foundation, too.
+/// The web app's test of calls knows this foundation, too.
 const WEB_CANDIDATE: &str = "a=candidate:web";
 /// The first byte is below the 90 of the process's own TCP port, and above that of a relay.
 const PRIORITY: usize = 0x50ff_ffff;

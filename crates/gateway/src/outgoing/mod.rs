@@ -1,4 +1,4 @@
-//! The state that calls and jobs share for pushes and mails: the settings, the keys, and the counts.
+//! The state that calls and jobs share for pushes and emails: the settings, the keys, and the counts.
 
 pub mod mail;
 pub mod push;

@@ -28,7 +28,7 @@ pub struct Notification<'a> {
 }
 
 impl Notification<'_> {
-    /// Apple's declarative form, which Safari shows even if the page's worker fails.
+    /// Apple's declarative form, which Safari shows even if the web app's worker fails.
     fn payload(&self, gateway_url: &str) -> Vec<u8> {
         let Self { title, body, tag, path, data } = self;
         let mut data = data.clone();

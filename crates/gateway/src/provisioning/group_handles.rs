@@ -2,6 +2,10 @@
 //!
 //! A handle is ASCII, and no script is romanised. The first name in Latin letters wins: the title, or else another name
 //! from the directory. Then comes the Latin part of the title, and last a short hash of the title.
+//!
+//! For example, `Vertrieb Süd / Büro` becomes `vertrieb-sud-buro`. For a title such as `営業部`, the LDAP attribute `mail`
+//! or `sAMAccountName` supplies the name. People can still type `@営業`, because the web app also suggests groups by
+//! title.
 
 use super::wished_handle;
 use lockstep_chat::UserName;

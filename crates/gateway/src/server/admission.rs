@@ -1,10 +1,10 @@
-//! Lets a crowd in: looks up its tokens, and holds the pages that open until their turn.
+//! Admission control for many simultaneous arrivals: looks up their tokens, and queues the web apps that are starting.
 //!
-//! A request is identified first, then waits, and only then reads. So strangers get no place in the line, and the answer
-//! is not stale. Only a request with the header `Lockstep-Arrival` waits in the line. At a busy gateway, these requests
-//! take each step in groups, so that all later reads of a group share their round trips.
+//! A request is authenticated first, then waits, and only then reads. This keeps unauthenticated clients out of the
+//! queue, and the response is not stale. Only a request with the header `Lockstep-Arrival` waits in the queue. At a
+//! busy gateway, these requests take each step in groups, so that all later reads of a group share their round trips.
 //!
-//! Not here: the order and the pace of the line (`limits/arrivals.rs`).
+//! Not here: the order and the rate of the queue (`limits/arrivals.rs`).
 
 use crate::endpoint::Spec;
 use crate::error::ApiError;
@@ -22,7 +22,7 @@ use tokio::time::{sleep, sleep_until};
 
 const ARRIVAL_HEADER: &str = "lockstep-arrival";
 
-/// Short, so that the page can tell a line from a silent machine.
+/// Short, so that the web app can distinguish a queue from a silent machine.
 const FIRST_HELD: Duration = Duration::from_millis(500);
 const AGAIN_HELD: Duration = Duration::from_secs(10);
 
@@ -89,7 +89,7 @@ async fn wait_in_line(
         api.arrival_batcher.wait(&user).await;
     }
 
-    // Otherwise a revoked token that is still cached could take all places of its owner.
+    // Otherwise a revoked token that is still cached could take all queue slots of its owner.
     if let Proof::Token(token) = caller.proof
         && api.arrivals.holds(&user)
     {

@@ -1,6 +1,6 @@
 //! Answers an HTTP request: finds its route, checks the limits, identifies the caller, and runs the endpoint.
 //!
-//! Not here: the port (`listener.rs`), and requests on a web socket (`v1/socket.rs`).
+//! Not here: the port (`listener.rs`), and requests on a WebSocket (`v1/socket.rs`).
 
 use crate::endpoint::bodies::Source;
 use crate::endpoint::parameters::Sent;
@@ -39,7 +39,7 @@ async fn serve(site: web::Data<Site>, request: HttpRequest, body: web::Payload) 
     served.unwrap_or_else(|panicked| refusal(None, panicked.into()))
 }
 
-/// After a panic of the endpoint, the answer still has the form of its route, and all headers.
+/// After a panic of the endpoint, the response still has the form of its route, and all headers.
 async fn answer_and_count(site: web::Data<Site>, request: HttpRequest, body: web::Payload) -> HttpResponse {
     let _serving = Serving::begins();
     let begun = Instant::now();
@@ -119,7 +119,7 @@ async fn admit(api: &ClientApi, request: &HttpRequest, route: Option<&Route>) ->
     exposure::check(api, request, route).await?;
     match route {
         Some(Route { spec, .. }) if !spec.is_for_any_host => hosts::check(api, request, spec.opens_socket()).await,
-        // The page's files are the same for everybody.
+        // The web app's files are the same for everybody.
         _ => Ok(()),
     }
 }
@@ -170,7 +170,7 @@ fn add_headers(api: &ClientApi, request: &HttpRequest, response: &mut HttpRespon
     }
 }
 
-/// The page's files have no limits: they cost little, and an office loads hundreds at once.
+/// The web app's files have no limits: they cost little, and an office loads hundreds at once.
 fn no_route(site: &Site, request: &HttpRequest) -> Result<HttpResponse, ApiError> {
     if let Some(page) = (site.page.answer)(request, site.api.machine_url.as_ref().map(|_| &*site.api.url)) {
         return Ok(hosts::leave_former_name(&site.api, request).unwrap_or(page));
@@ -184,7 +184,7 @@ fn no_route(site: &Site, request: &HttpRequest) -> Result<HttpResponse, ApiError
     Err(ApiError::MethodNotAllowed { allow })
 }
 
-/// Counts the body in its client's budget. A web socket counts its messages itself. A foreign handler checks the
+/// Counts the body in its client's budget. A WebSocket counts its messages itself. A foreign handler checks the
 /// budget itself, because its token may be in the path or the body.
 async fn answer(
     site: &web::Data<Site>,

@@ -1,6 +1,13 @@
 //! The client port: serves the client API, and shuts down without failing a request.
 //!
-//! Not here: accepting and closing connections (`lockstep_net::acceptor`), and the answers (`dispatch.rs`).
+//! A full gateway closes 1% of its connections: those of the IP addresses with the most, idle ones first, but no
+//! streams or WebSockets. Except for event streams, a connection closes after 40 to 80 s without a served request. Each
+//! connection needs up to about 200 KiB, which only the connection limit bounds.
+//!
+//! Pipelined requests are read one at a time, and only while the client reads the responses. A gateway reads up to 128
+//! KiB before it refuses a header, and closes a connection after about 2,000 body chunks that average under 8 bytes.
+//!
+//! Not here: accepting and closing connections (`lockstep_net::acceptor`), and the responses (`dispatch.rs`).
 
 use crate::endpoint::Site;
 use crate::limits::request::ClientLimits;

@@ -23,7 +23,7 @@ impl ClientService {
                 written => return written,
             }
             let next = blake3::hash(owner.key.as_str().as_bytes()).to_hex();
-            owner.key = IdempotencyKey::new(&next).map_err(|_| ServiceError::Internal("a hash is no key"))?;
+            owner.key = IdempotencyKey::new(&next).map_err(|_| ServiceError::Internal("a hash is not a valid key"))?;
         }
         Err(ServiceError::Operation(OperationError::Aborted))
     }

@@ -1,7 +1,11 @@
-//! Keeps a cluster without accounts on its own machine. Such a cluster believes any name, so whoever reaches it can read
-//! everything, and post as anybody.
+//! Restricts a cluster without accounts to its own machine. Such a cluster trusts any name, so anybody who can connect
+//! to it can read everything and post under any name.
 //!
-//! Not here: the host names at which it answers browsers (`http/hosts.rs`).
+//! Without accounts, each browser keeps its own channel list, read positions and drafts. Nobody can add people to a
+//! channel, no admin is notified of problems, and everybody has the button "Send test writes". An import leaves out
+//! private conversations, and disables the accounts of guests.
+//!
+//! Not here: the host names at which it responds to browsers (`http/hosts.rs`).
 
 use super::ClientService;
 use crate::error::{ApiError, ServiceError};

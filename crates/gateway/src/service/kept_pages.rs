@@ -23,7 +23,7 @@ use std::time::{Duration, Instant};
 const SWEEP_INTERVAL: Duration = Duration::from_secs(60);
 /// While an upgrade is unfinished, each try costs a further round trip.
 const PAUSE: Duration = Duration::from_secs(10);
-/// The size of a page's query and of its place in the cache.
+/// The size of a page's query and of its entry in the cache.
 const ENTRY_BYTES: usize = 512;
 
 struct KeptPage {

@@ -8,8 +8,9 @@ use lockstep_protocol::operation::OperationError;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-const DAMAGED: ServiceError =
-    ServiceError::Internal("a record of the vault has an unknown form; run one release everywhere");
+const DAMAGED: ServiceError = ServiceError::Internal(
+    "a record of the cluster metadata has an unknown format; run the same release on all machines",
+);
 
 /// The default stands for a missing record.
 pub trait ClusterMetadata: Clone + Default + PartialEq + Serialize + DeserializeOwned {

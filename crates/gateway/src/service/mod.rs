@@ -82,11 +82,11 @@ pub struct ClientService {
 
 /// A data node of a fitting version never causes this.
 pub(crate) const BROKEN_PEER: ServiceError =
-    ServiceError::Internal("the answer of a data node does not fit the request");
+    ServiceError::Internal("the response of a data node does not match the request");
 
 /// The pause between retries in `learn_access`.
 const LEARN_PAUSE: Duration = Duration::from_secs(5);
-/// How long `learn_of_accounts` waits. The page and the cluster's state must also load while there is no primary.
+/// How long `learn_of_accounts` waits. The web app and the cluster's state must also load while there is no primary.
 const LEARN_TIMEOUT: Duration = Duration::from_secs(1);
 /// `while_fit` waits in steps of this length.
 const FIT_STEP: Duration = Duration::from_secs(1);

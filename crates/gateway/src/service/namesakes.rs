@@ -70,7 +70,7 @@ impl ClientService {
         }
         let Some(private) = namesakes.visible.first() else { return Ok(name) };
         let reason = format!(
-            "{name} fits a public channel and your private channel with that title; write {private} for the private \
+            "{name} matches a public channel and your private channel with that title; write {private} for the private \
              one, or #{name} for the public one (%23{name} in a URL)"
         );
         Err(Invalid::new("channel", reason).into())

@@ -1,6 +1,6 @@
 //! Shares the reports of the cluster among clients. Each report costs two requests to every process.
 //!
-//! Open pages take the last report. A client that needs a fresh one shares the next report that has not begun.
+//! Open web apps take the last report. A client that needs a fresh one shares the next report that has not begun.
 //! That one does not wait for the end of the report before it, which takes seconds if a node is silent.
 
 use super::ClientService;

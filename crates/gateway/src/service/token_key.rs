@@ -26,7 +26,7 @@ impl ClusterMetadata for SealKey {
 impl ClientService {
     /// The first call draws the key.
     pub async fn lasting_token_cipher(&self) -> Result<TokenCipher, ServiceError> {
-        let drawn: [u8; 32] = random().map_err(|_| ServiceError::Internal("cannot draw a key"))?;
+        let drawn: [u8; 32] = random().map_err(|_| ServiceError::Internal("cannot generate a key"))?;
         let keep_first =
             |key: &mut SealKey| TokenCipher::new(&*key.secret.get_or_insert_with(|| BASE64.encode(&drawn)));
         self.change_metadata(keep_first).await

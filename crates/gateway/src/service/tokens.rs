@@ -115,7 +115,7 @@ impl ClientService {
         }
     }
 
-    /// Counts a request on a web socket as a use of the socket's token. Fails for an ended session.
+    /// Counts a request on a WebSocket as a use of the socket's token. Fails for an ended session.
     pub async fn note_use(&self, proof: Proof) -> Result<(), ServiceError> {
         let Proof::Token(hash) = proof else { return Ok(()) };
         self.resolve_token(hash).await.map(drop)

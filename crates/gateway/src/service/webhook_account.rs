@@ -16,7 +16,7 @@ use lockstep_protocol::operation::OperationError;
 
 /// Refuses the handle of this account for a person.
 pub fn refuse_handle(user: &UserName) -> Result<(), Invalid> {
-    let reason = "`webhook` is the account of incoming webhooks; choose another handle";
+    let reason = "`webhook` is the account of incoming webhooks; choose another username";
     if *user == UserName::webhook() { Err(Invalid::new("handle", reason)) } else { Ok(()) }
 }
 

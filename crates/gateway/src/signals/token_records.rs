@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 const RECORDS: Capacity = Capacity { entries_max: 50_000, share: 1_000 };
 const RANDOM_BITS: u32 = 10;
 
-/// An id that tells its time of creation, and sorts by it.
+/// An id that contains its time of creation, and sorts by it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Serial(pub u64);
 

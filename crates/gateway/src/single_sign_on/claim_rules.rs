@@ -1,4 +1,7 @@
 //! Reads a person out of the provider's claims, and applies the allowed domains and groups.
+//!
+//! With Google, an allowed domain counts only for accounts of Google Workspace. A guest stays a guest if the groups
+//! claim is missing. An admin can remove a synced group, but the next sign-in of a member brings it back.
 
 use crate::maintenance::directory::SignOnOptions;
 use crate::provisioning::{label, new_group, wished_handle};
@@ -102,11 +105,11 @@ impl ClaimRules<'_> {
 
     fn address_cause(&self) -> String {
         match (self.domain(), self.claims.is_verified()) {
-            (None, _) => "the provider sent no address in the claim `email`".to_owned(),
+            (None, _) => "the provider sent no email address in the claim `email`".to_owned(),
             (Some(_), _) if !self.is_managed() => "the provider sent no claim `hd`, so this is a private Google account".to_owned(),
             (Some(domain), _) if self.is_verified() => format!("the claim `email` has the domain {domain}"),
             (Some(_), Some(_)) => "the claim `email_verified` is false; if the provider never verifies, an operator adds --ignore-verification".to_owned(),
-            (Some(_), None) => "the provider sent no claim `email_verified`; if users cannot change their address there, an operator adds --trust-addresses".to_owned(),
+            (Some(_), None) => "the provider sent no claim `email_verified`; if users cannot change their email address there, an operator adds --trust-addresses".to_owned(),
         }
     }
 

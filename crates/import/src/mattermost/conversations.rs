@@ -2,6 +2,9 @@
 //!
 //! An open channel there is open only to its team. So it becomes a private channel of the team's members, unless that
 //! team is everybody, or the operator opens it. A guest stays in their own channels.
+//!
+//! Old exports list bots as users with the email address `NAME@localhost`, and these never cause a channel to become
+//! private. Channels of two teams never merge, and a private channel never becomes public.
 
 use super::records::{Channel, has_role};
 use super::survey::{Address, Conversation, Named, Team};
@@ -65,7 +68,7 @@ impl BulkExport {
             || self.choices.open_channels.iter().any(|open| open == name || *open == conversation.id)
     }
 
-    /// The names of the channels that become public, by their places in the survey.
+    /// The names of the channels that become public, by their indexes in the survey.
     fn public_names(&mut self) -> BTreeMap<usize, String> {
         let has_team_boundaries = self.has_team_boundaries();
         let mut by_name = BTreeMap::<&str, Vec<(usize, &str)>>::new();
@@ -101,7 +104,7 @@ impl BulkExport {
         all
     }
 
-    /// The members, as places in `Survey::people`. One may occur twice.
+    /// The members, as indexes into `Survey::people`. One may occur twice.
     pub(super) fn people_in(&self, index: usize, is_public: bool) -> Vec<usize> {
         let conversation = &self.survey.conversations[index];
         let mut people = Vec::from_iter(conversation.viewed_ms.keys().copied());

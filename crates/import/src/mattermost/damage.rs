@@ -1,6 +1,8 @@
-//! Damage may cost posts and emoji, but never changes people, members or channels.
+//! A damaged export may lose posts and emoji, but must never change people, members or channels.
 //!
-//! An import takes whatever an export lacks as gone. So it refuses an export in which damage could look like that.
+//! An import treats everything that an export lacks as gone, so it refuses an export in which damage could look like
+//! that. It also stops if an export with damage, or without posts, brings a new channel while an earlier one is not
+//! found.
 
 use super::BulkExport;
 use super::earlier::{short, team_of};
@@ -63,8 +65,8 @@ impl BulkExport {
             && let Some(new) = channels.find(|one| one.key.as_ref().is_some_and(|key| !histories.contains_key(key)))
         {
             return Err(format!(
-                "the export {damage}, so {} could double an earlier channel. Nothing was written: repair the export, \
-                 or download it again",
+                "the export {damage}, so {} could duplicate an earlier channel. Nothing was written: repair the \
+                 export, or download it again",
                 new.id
             ));
         }

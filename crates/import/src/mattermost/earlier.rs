@@ -1,4 +1,7 @@
 //! Compares the teams of an export with those of earlier imports.
+//!
+//! The import stops if a known team has none of its earlier people, because the export may come from another server.
+//! Teams that were imported from another server count as earlier teams too.
 
 use super::{BulkExport, WORKSPACE};
 use crate::export::split;

@@ -81,8 +81,8 @@ impl BulkExport {
         Ok(())
     }
 
-    fn note(&mut self, index: usize, news: &str) {
-        self.state.report.notes.push(format!("{} {news}", self.survey.conversations[index].id));
+    fn note(&mut self, index: usize, remark: &str) {
+        self.state.report.notes.push(format!("{} {remark}", self.survey.conversations[index].id));
     }
 
     fn same_namesake(&self, index: usize, histories: &Histories) -> io::Result<Option<Label>> {

@@ -3,6 +3,18 @@
 //! The export has no ids, and its posts come in random order. The first pass keeps the people and the conversations in
 //! memory, and groups the posts in a temporary file. The second pass sends one conversation after the other.
 //!
+//! - A line of an unknown kind is counted, but not as a loss. A line above 32 MiB, one with a list of more than 200,000
+//!   items, and a post whose time is in seconds instead of milliseconds count as damaged. One line holds a whole
+//!   thread.
+//! - A direct conversation or post that lists no members is left out, because its readers are unknown. Notes to oneself
+//!   are imported.
+//! - A file without its content is named in the message, and a later import that has the content adds the file.
+//! - A post is identified by its conversation, author and creation time. A later import keeps the posts and pins that
+//!   were removed in Mattermost.
+//! - A header or purpose of more than 250 characters loses its markup, its links become bookmarks, and the report names
+//!   the words that are still cut.
+//! - A profile picture or emoji above 128 KiB or 1,024 pixels becomes a smaller, still image.
+//!
 //! Reading order: `input` (finds the lines), `records`, `spool`, `survey`, `lines` (the first pass), `order`
 //! (identifies a post), `people` and `identity` (renames), `earlier` (teams), `damage`, `conversations` (their readers), `posts` with
 //! `text` and `emoji`, `profiles`.
@@ -108,7 +120,7 @@ impl BulkExport {
         self.state.ids.users.get(&self.survey.listed(name)?.id)
     }
 
-    /// `person` is a place in `Survey::people`.
+    /// `person` is an index into `Survey::people`.
     fn account_or_stand_in(&mut self, person: usize, place: &str) -> Option<UserName> {
         let named = self.survey.people.get(person)?;
         self.state.user(&named.id, (&named.name, ""), place)

@@ -5,6 +5,10 @@
 //! 3. `--user` gives any other name the earlier person of that account, or declares a newcomer with another account.
 //! 4. Without it, the import stops for a known name with another address, and for a new name with an earlier person's address.
 //! 5. Everybody else is new.
+//!
+//! An account that is in use keeps its email address. For a person without imported posts, `--user NEW=ACCOUNT` is
+//! needed again in each import. If such a person has both a new name and a new email address, the preview names the
+//! former account as missing.
 
 use super::BulkExport;
 use super::order::slot;

@@ -73,8 +73,8 @@ impl Reader<'_> {
     fn run(mut self, channel: &ChannelName, entries: &[Entry], send: Steps<'_>) -> Option<()> {
         let mut batch = Batch::default();
         for entry in entries {
-            let place = format!("line {}", entry.head.line);
-            let message = self.message(entry, &place);
+            let location = format!("line {}", entry.head.line);
+            let message = self.message(entry, &location);
             let state = &mut self.export.state;
             state.done.fetch_add(1, Ordering::Relaxed);
             if !state.people.new.is_empty() {
@@ -88,7 +88,7 @@ impl Reader<'_> {
                         send(Step::Messages(Import { channel: channel.clone(), messages }))?;
                     }
                 }
-                Err(reason) => state.report.leave_out(reason, &place),
+                Err(reason) => state.report.leave_out(reason, &location),
             }
 
             if self.uploads.len() + self.saved.len() >= WAITING_MAX {
@@ -117,51 +117,51 @@ impl Reader<'_> {
         Some(())
     }
 
-    fn lose(&mut self, reason: &str, place: &str) {
-        self.export.state.report.lose(reason, place);
+    fn lose(&mut self, reason: &str, location: &str) {
+        self.export.state.report.lose(reason, location);
     }
 
     /// An error is the reason why the post is left out.
-    fn message(&mut self, entry: &Entry, place: &str) -> Result<ImportedMessage, &'static str> {
+    fn message(&mut self, entry: &Entry, location: &str) -> Result<ImportedMessage, &'static str> {
         let json = self.export.survey.spool.read(&entry.range).map_err(|_| UNREAD)?;
         let post: Post = parse(std::str::from_utf8(&json).map_err(|_| UNREAD)?).map_err(|_| UNREAD)?;
         let posted_at = entry.posted_at;
-        let user = self.export.account_or_stand_in(entry.head.author, place).ok_or("message without an author")?;
+        let user = self.export.account_or_stand_in(entry.head.author, location).ok_or("message without an author")?;
 
         let earlier_uploads = self.uploads.len();
-        let (file_cards, files) = self.files(&post, posted_at, place);
+        let (file_cards, files) = self.files(&post, posted_at, location);
         let uploads = self.uploads.len() - earlier_uploads;
-        let Some(Content { text, extras }) = self.content(&post, file_cards, place) else {
+        let Some(Content { text, extras }) = self.content(&post, file_cards, location) else {
             let start = if post.replies.is_empty() { None } else { self.export.state.deleted(posted_at) };
             let start = start.ok_or("message without a text")?;
-            self.lose("thread whose first message has no text: the replies follow a deleted one", place);
+            self.lose("thread whose first message has no text: the replies follow a deleted one", location);
             return Ok(start);
         };
 
         let mut with = Vec::new();
         with.extend(entry.head.is_reply.then_some(ImportedDetail::Reply { first: entry.first, is_shown: false }));
         with.extend(instant(post.edit_at).map(ImportedDetail::EditedAt));
-        with.extend(self.reactions(&post, place));
-        with.extend(self.marks(&post, posted_at, place));
+        with.extend(self.reactions(&post, location));
+        with.extend(self.marks(&post, posted_at, location));
         with.extend(extras.map(ImportedDetail::Extras));
         with.extend((!files.is_empty()).then_some(ImportedDetail::Files(files)));
         with.extend((uploads > 0).then_some(ImportedDetail::Uploads(uploads)));
         Ok(ImportedMessage { posted_at, user, text, with })
     }
 
-    fn props(&mut self, post: &Post, place: &str) -> Map<String, Value> {
+    fn props(&mut self, post: &Post, location: &str) -> Map<String, Value> {
         let Some(props) = &post.props else { return Map::new() };
         let json = props.get();
         if json.len() > PROPS_BYTES_MAX || tree_bytes(json) > PROPS_TREE_BYTES_MAX || has_reserved_key(json) {
-            self.lose(CARDS_UNFIT, place);
+            self.lose(CARDS_UNFIT, location);
             return Map::new();
         }
         parse(json).unwrap_or_default()
     }
 
     /// The text and the extras, as a webhook would make them.
-    fn content(&mut self, post: &Post, file_cards: Vec<Value>, place: &str) -> Option<Content> {
-        let mut props = self.props(post, place);
+    fn content(&mut self, post: &Post, file_cards: Vec<Value>, location: &str) -> Option<Content> {
+        let mut props = self.props(post, location);
         let known = Known { export: &*self.export, team: self.team.as_deref() };
         let mut cards = if let Some(Value::Array(all)) = props.remove("attachments") { all } else { Vec::new() };
         cards.retain(Value::is_object);
@@ -175,7 +175,7 @@ impl Reader<'_> {
         cards.extend(file_cards);
 
         let said = text::converted(&post.message, &known);
-        let said = self.export.state.cut(said, place);
+        let said = self.export.state.cut(said, location);
         let plain = if said.trim().is_empty() {
             None
         } else {
@@ -197,19 +197,19 @@ impl Reader<'_> {
         let content = Content::of(&Parameters(fields)).ok();
         let extras = content.as_ref().and_then(|content| content.extras.as_ref());
         if has_cards && extras.is_none_or(|extras| !extras.as_str().contains("\"attachments\":[")) {
-            self.lose(CARDS_UNFIT, place);
+            self.lose(CARDS_UNFIT, location);
         }
         content.or(plain)
     }
 
     /// Adds the files with contents to `uploads`. Returns cards that name the others, and the list of all files.
-    fn files(&mut self, post: &Post, posted_at: Timestamp, place: &str) -> (Vec<Value>, Vec<ListedFile>) {
+    fn files(&mut self, post: &Post, posted_at: Timestamp, location: &str) -> (Vec<Value>, Vec<ListedFile>) {
         let mut cards = Vec::new();
         let mut listed = Vec::new();
         let mut position = 0;
         let siblings = post.attachments.len();
         let sizes = 1..=self.export.state.content_bytes_max();
-        self.export.state.report.lose_many(FILE_UNFIT, place, siblings.saturating_sub(LISTED_FILES_MAX) as u64);
+        self.export.state.report.lose_many(FILE_UNFIT, location, siblings.saturating_sub(LISTED_FILES_MAX) as u64);
 
         for file in post.attachments.iter().take(LISTED_FILES_MAX) {
             let title = file.path.rsplit(['/', '\\']).next().unwrap_or_default();
@@ -224,7 +224,7 @@ impl Reader<'_> {
 
             let fitting = found.filter(|(_, bytes)| sizes.contains(bytes) && position < FILES_MAX);
             let Some(((path, _), name)) = fitting.zip(name.ok()) else {
-                self.lose(reason, place);
+                self.lose(reason, location);
                 cards.push(json!({ "title": escaped(title) }));
                 continue;
             };
@@ -241,15 +241,15 @@ impl Reader<'_> {
         (cards, listed)
     }
 
-    fn reactions(&mut self, post: &Post, place: &str) -> Vec<ImportedDetail> {
+    fn reactions(&mut self, post: &Post, location: &str) -> Vec<ImportedDetail> {
         let mut all = BTreeMap::<Emoji, BTreeSet<UserName>>::new();
         for reaction in &post.reactions {
             match (emoji::reaction(&reaction.emoji_name), self.export.account(&reaction.user).cloned()) {
                 (Some(name), Some(user)) => {
                     all.entry(name).or_default().insert(user);
                 }
-                (None, _) => self.lose("reaction with a name that is not allowed", place),
-                (_, None) => self.lose("reaction whose user is unknown", place),
+                (None, _) => self.lose("reaction with a name that is not allowed", location),
+                (_, None) => self.lose("reaction whose user is unknown", location),
             }
         }
         all.into_iter().map(|(name, users)| ImportedDetail::Reaction(name, Vec::from_iter(users))).collect()
@@ -257,11 +257,11 @@ impl Reader<'_> {
 
     /// Records a post's saves and its pin. Returns the star that stands for the pin, to be sent with a new message.
     /// A message from an earlier import gets the star from `pins`.
-    fn marks(&mut self, post: &Post, posted_at: Timestamp, place: &str) -> Option<ImportedDetail> {
+    fn marks(&mut self, post: &Post, posted_at: Timestamp, location: &str) -> Option<ImportedDetail> {
         for name in &post.flagged_by {
             match self.export.account(name).cloned() {
                 Some(user) => self.saved.push((posted_at, user)),
-                None => self.lose("saved message whose user is unknown", place),
+                None => self.lose("saved message whose user is unknown", location),
             }
         }
         if !post.is_pinned {

@@ -63,11 +63,11 @@ impl BulkExport {
         Some(Missing { user: user.clone(), attributes, picture })
     }
 
-    fn picture(&mut self, path: &str, place: &str) -> Option<Vec<u8>> {
+    fn picture(&mut self, path: &str, location: &str) -> Option<Vec<u8>> {
         let found = locate(&self.files, path).filter(|(_, bytes)| *bytes <= PICTURE_BYTES_MAX);
         let content = found.and_then(|(path, _)| self.files.bytes(&path));
         if content.is_none() {
-            self.state.report.lose("picture that the export lacks, or that is larger than 16 MiB", place);
+            self.state.report.lose("picture that the export lacks, or that is larger than 16 MiB", location);
         }
         content
     }
@@ -87,12 +87,12 @@ impl BulkExport {
 
     pub(super) fn send_emoji(&mut self, send: Steps<'_>) -> Option<()> {
         for record in std::mem::take(&mut self.survey.emoji) {
-            let place = format!(":{:.80}:", record.name);
+            let location = format!(":{:.80}:", record.name);
             let Ok(name) = custom_emoji(&record.name) else {
-                self.state.report.lose("emoji with a name that is not allowed", &place);
+                self.state.report.lose("emoji with a name that is not allowed", &location);
                 continue;
             };
-            if let Some(content) = self.picture(&record.image, &place) {
+            if let Some(content) = self.picture(&record.image, &location) {
                 send(Step::Emoji(name, content))?;
             }
         }

@@ -17,7 +17,7 @@ const EXACT_MAX: f64 = 9e15;
 /// A line of 32 MiB holds about as many of the shortest real replies.
 pub(super) const ITEMS_MAX: usize = 200_000;
 pub(super) const TOO_MANY: &str = "a list has more than 200,000 items";
-/// Far more than a message can have here. So the report tells of each text that is cut.
+/// Far more than a message can have here. So the report names each text that is cut.
 const TEXT_BYTES_MAX: usize = 512 << 10;
 
 /// Scripts also write `"7"`, `7.0` and `7e0`. A fraction is dropped.
@@ -221,7 +221,9 @@ impl Post {
         if SECONDS.contains(&self.create_at) {
             return Err("`create_at` is in seconds; convert all times to milliseconds".to_owned());
         }
-        instant(self.create_at).map(drop).ok_or_else(|| "`create_at` is missing, or no time in milliseconds".to_owned())
+        instant(self.create_at)
+            .map(drop)
+            .ok_or_else(|| "`create_at` is missing, or is not a time in milliseconds".to_owned())
     }
 
     /// Such as a join. One with replies stays as the first message of its thread.

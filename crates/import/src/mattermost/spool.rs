@@ -15,7 +15,7 @@ const HEAD_BYTES: usize = 5 * 8;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Head {
     pub created_ms: u64,
-    /// A place in `Survey::people`.
+    /// An index into `Survey::people`.
     pub author: usize,
     pub line: u64,
     /// A reply follows the first message of its thread, or another reply.

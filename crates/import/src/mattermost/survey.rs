@@ -53,7 +53,7 @@ pub(super) struct Conversation {
     pub newest_ms: u64,
 }
 
-/// A person is named by the place in `people`, and a conversation by its place in `conversations`.
+/// A person is named by the index in `people`, and a conversation by its index in `conversations`.
 pub(super) struct Survey {
     pub people: Vec<Named>,
     pub teams: BTreeMap<String, Team>,
@@ -75,7 +75,7 @@ pub(super) fn digest(name: &str) -> String {
 /// Mattermost ignores the case of names.
 pub(super) fn required(name: &str, field: &str) -> Result<String, String> {
     if name.is_empty() || name.len() > NAME_BYTES_MAX || name.contains('/') || name.starts_with('@') {
-        return Err(format!("`{field}` is missing, or no name"));
+        return Err(format!("`{field}` is missing, or is not a name"));
     }
     Ok(name.to_lowercase())
 }

@@ -1,6 +1,9 @@
 //! Mattermost's texts in our markup. The gateway's converter reads the Markdown, and this file translates the names.
 //!
 //! A name that the export does not know mentions nobody, because an account here may have it.
+//!
+//! A heading becomes a bold line, an embedded image becomes a link, `@all` becomes `@channel`, and a hashtag stays
+//! text.
 
 use super::emoji::toned;
 use lockstep_chat::{ChannelName, UserName, slack};

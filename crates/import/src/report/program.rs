@@ -11,7 +11,7 @@ const ABOUT_SLACK: [&str; 3] = [
 const ABOUT_MATTERMOST: [&str; 3] = [
     "Mattermost exports no passwords, tokens, groups, bookmarks, deleted posts or earlier versions of texts.",
     "The import skips roles, favourites, notification settings, followed threads and buttons.",
-    "Create each webhook anew. Its sender changes only the address.",
+    "Create each webhook again. Its sender only needs the new URL.",
 ];
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -24,12 +24,12 @@ pub fn read(walk: &mut Walk) -> Vec<Source> {
         listed.map(|channel| (text(channel, "id").to_owned(), text(channel, "name").to_owned())).collect();
     for ((path, kind), list) in LISTS.into_iter().zip(KINDS).zip(std::mem::take(&mut walk.lists)) {
         for (number, channel) in (1..).zip(list) {
-            let place = format!("{path}, record {number}");
+            let location = format!("{path}, record {number}");
             // Some tools write private conversations into `channels.json`.
             let is_private = ["is_private", "is_im", "is_mpim"].iter().any(|flag| channel[flag] == true);
             let kind = if kind == Kind::Public && is_private { Kind::Private } else { kind };
-            let Some(source) = source(walk, kind, &channel, &public, &place) else {
-                walk.state.report.lose("conversation without an id", &place);
+            let Some(source) = source(walk, kind, &channel, &public, &location) else {
+                walk.state.report.lose("conversation without an id", &location);
                 continue;
             };
             let index = *places.entry(source.origin.source.clone()).or_insert(sources.len());
@@ -43,7 +43,7 @@ pub fn read(walk: &mut Walk) -> Vec<Source> {
     sources
 }
 
-fn source(walk: &mut Walk, kind: Kind, channel: &Value, public: &Names, place: &str) -> Option<Source> {
+fn source(walk: &mut Walk, kind: Kind, channel: &Value, public: &Names, location: &str) -> Option<Source> {
     let id = Some(text(channel, "id")).filter(|id| !id.is_empty())?;
     let name = text(channel, "name");
     // In Lockstep's exports, channels with the same name have the same id in every cluster. So the creation time
@@ -54,12 +54,12 @@ fn source(walk: &mut Walk, kind: Kind, channel: &Value, public: &Names, place: &
     // A public channel needs no account for a member whom `users.json` lacks.
     let member = |id: &str| match kind {
         Kind::Public => walk.state.ids.users.get(id).cloned(),
-        Kind::Private | Kind::Direct => walk.state.user(id, ("", ""), place),
+        Kind::Private | Kind::Direct => walk.state.user(id, ("", ""), location),
     };
     let mut members: Vec<_> = listed.filter_map(member).collect();
     members.sort_unstable();
     members.dedup();
-    let (topic, description) = describe(walk, channel, public, place);
+    let (topic, description) = describe(walk, channel, public, location);
     let details = Details {
         title: label(text(&channel[OURS], "title")),
         topic,
@@ -67,7 +67,7 @@ fn source(walk: &mut Walk, kind: Kind, channel: &Value, public: &Names, place: &
         retention_us: None,
     };
     let created_by = walk.state.ids.users.get(text(channel, "creator")).cloned().unwrap_or_else(UserName::operator);
-    walk.state.report.lose_many("pin of a channel", place, channel["pins"].as_array().map_or(0, Vec::len) as u64);
+    walk.state.report.lose_many("pin of a channel", location, channel["pins"].as_array().map_or(0, Vec::len) as u64);
     let handles: Vec<_> = members.iter().map(UserName::as_str).collect();
     Some(Source {
         kind: kind.for_members(members.len()),
@@ -83,7 +83,7 @@ fn source(walk: &mut Walk, kind: Kind, channel: &Value, public: &Names, place: &
 }
 
 /// `public` has Slack's names of its public channels, by id.
-fn describe(walk: &mut Walk, channel: &Value, public: &Names, place: &str) -> (Option<Topic>, ImportedDescription) {
+fn describe(walk: &mut Walk, channel: &Value, public: &Names, location: &str) -> (Option<Topic>, ImportedDescription) {
     let [topic, purpose] = ["topic", "purpose"].map(|name| {
         let given = text(&channel[name], "value");
         // The ids in Lockstep's own exports need no translation.
@@ -93,20 +93,20 @@ fn describe(walk: &mut Walk, channel: &Value, public: &Names, place: &str) -> (O
         walk.state.ids.translate_ids(&with_channel_names(&without_tokens(given), public))
     });
 
-    let (topic, mut description) = walk.state.describe(&topic, &purpose, place);
+    let (topic, mut description) = walk.state.describe(&topic, &purpose, location);
     for one in channel[OURS]["bookmarks"].as_array().into_iter().flatten() {
-        walk.state.bookmark(text(one, "title"), text(one, "url"), &mut description, place);
+        walk.state.bookmark(text(one, "title"), text(one, "url"), &mut description, location);
     }
     (topic, description)
 }
 
 /// Turns `<#C1>` into `<#C1|general>`. The channels have no names of ours yet when their topics are read.
 fn with_channel_names(line: &str, public: &Names) -> String {
-    let named = |piece: &str| {
-        let (id, rest) = piece.split_once('>')?;
+    let named = |part: &str| {
+        let (id, rest) = part.split_once('>')?;
         Some(format!("{id}|{}>{rest}", public.get(id)?))
     };
-    line.split("<#").map(|piece| named(piece).unwrap_or_else(|| piece.to_owned())).collect::<Vec<_>>().join("<#")
+    line.split("<#").map(|part| named(part).unwrap_or_else(|| part.to_owned())).collect::<Vec<_>>().join("<#")
 }
 
 #[cfg(test)]

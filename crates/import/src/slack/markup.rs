@@ -20,7 +20,7 @@ impl Ids {
                 rest = behind;
                 continue;
             };
-            ours.push_str(&self.piece(inner));
+            ours.push_str(&self.reference(inner));
             rest = others;
         }
         ours.push_str(rest);
@@ -37,7 +37,7 @@ impl Ids {
         }
     }
 
-    fn piece(&self, inner: &str) -> String {
+    fn reference(&self, inner: &str) -> String {
         let (target, label) = inner.split_once('|').unwrap_or((inner, ""));
         if let Some(id) = target.strip_prefix('@') {
             let user = self.users.get(id).map(|user| format!("<@{}>", slack::user_id(user.as_str())));

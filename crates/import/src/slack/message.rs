@@ -117,13 +117,13 @@ impl<'a> Reader<'a> {
         let content = self.walk.content(path);
         let mut messages = Vec::new();
         for (number, record) in (1..).zip(self.walk.records(path, &content)) {
-            let place = format!("{path}, record {number}");
+            let location = format!("{path}, record {number}");
             if tree_bytes(record.get()) > TREE_BYTES_MAX {
                 self.walk.state.report.read += 1;
-                self.walk.state.report.leave_out(TOO_MANY, &place);
+                self.walk.state.report.leave_out(TOO_MANY, &location);
                 continue;
             }
-            messages.extend(self.message(&parse(record), &place));
+            messages.extend(self.message(&parse(record), &location));
         }
         messages.sort_by_key(|message| message.posted_at);
         let mut complete = Vec::with_capacity(messages.len());
@@ -160,7 +160,7 @@ impl<'a> Reader<'a> {
         Some(start)
     }
 
-    fn message(&mut self, record: &Value, place: &str) -> Option<ImportedMessage> {
+    fn message(&mut self, record: &Value, location: &str) -> Option<ImportedMessage> {
         let kind = text(record, "subtype");
         let subtype = subtype(kind);
         if matches!(subtype, Subtype::Notice) {
@@ -169,14 +169,14 @@ impl<'a> Reader<'a> {
         }
         self.walk.state.report.read += 1;
         let Some(at) = instant(&record["ts"]) else {
-            self.walk.state.report.leave_out("record without a valid `ts`", place);
+            self.walk.state.report.leave_out("record without a valid `ts`", location);
             return None;
         };
         if matches!(subtype, Subtype::Unknown) {
             self.walk
                 .state
                 .report
-                .lose(&format!("message of the unknown kind {kind:.40}: taken as an ordinary one"), place);
+                .lose(&format!("message of the unknown kind {kind:.40}: taken as an ordinary one"), location);
         }
         if matches!(subtype, Subtype::Deleted) && record[OURS].is_null() {
             return self.walk.state.deleted(at);
@@ -188,29 +188,29 @@ impl<'a> Reader<'a> {
         } else {
             record
         };
-        let (links, files) = self.files(record, at, place);
-        let Some(content) = own_content(record).or_else(|| self.content(record, links, place)) else {
+        let (links, files) = self.files(record, at, location);
+        let Some(content) = own_content(record).or_else(|| self.content(record, links, location)) else {
             self.bare.extend(files.is_empty().then_some(at));
-            self.walk.state.report.leave_out("message without a text", place);
+            self.walk.state.report.leave_out("message without a text", location);
             return None;
         };
-        let Some(user) = self.walk.author(record, place) else {
-            self.walk.state.report.leave_out("message without an author", place);
+        let Some(user) = self.walk.author(record, location) else {
+            self.walk.state.report.leave_out("message without an author", location);
             return None;
         };
-        let mut with = self.details(record, at, kind, place);
+        let mut with = self.details(record, at, kind, location);
         with.extend(content.1.map(ImportedDetail::Extras));
         with.extend((!files.is_empty()).then_some(ImportedDetail::Files(files)));
         Some(ImportedMessage { posted_at: at, user, text: content.0, with })
     }
 
     /// The text and the extras, as our Slack API would make them. `files` are attachments that name files.
-    fn content(&mut self, record: &Value, files: Vec<Value>, place: &str) -> Option<(Text, Option<Extras>)> {
+    fn content(&mut self, record: &Value, files: Vec<Value>, location: &str) -> Option<(Text, Option<Extras>)> {
         let said = text(record, "text");
         let said = if record["subtype"] == "me_message" { format!("_{said}_") } else { said.to_owned() };
         let list = |name: &str| record[name].as_array().map_or(&[][..], Vec::as_slice);
         let mut fields = Map::new();
-        fields.insert("text".to_owned(), self.walk.state.cut(said, place).into());
+        fields.insert("text".to_owned(), self.walk.state.cut(said, location).into());
         let kept = list("blocks").iter().filter(|block| has_known_type(block) || !block["type"].is_string());
         fields.insert("blocks".to_owned(), kept.cloned().collect());
         fields.insert("attachments".to_owned(), list("attachments").iter().cloned().chain(files).collect());
@@ -220,21 +220,21 @@ impl<'a> Reader<'a> {
             fields.extend(name.map(|name| ("username".to_owned(), name.into())));
         }
         if list("blocks").iter().any(|block| block["type"].is_string() && !has_known_type(block)) {
-            self.walk.state.report.lose("block of an unknown type", place);
+            self.walk.state.report.lose("block of an unknown type", location);
         }
         let mut parameters = Parameters(fields);
         let mut content = Content::of(&parameters);
         for part in ["blocks", "attachments"] {
             if content.as_ref().is_err_and(|refused| refused.code != "no_text") {
                 if parameters.0.remove(part) != Some(json!([])) {
-                    self.walk.state.report.lose(&format!("list of {part} that is too long or malformed"), place);
+                    self.walk.state.report.lose(&format!("list of {part} that is too long or malformed"), location);
                 }
                 content = Content::of(&parameters);
             }
         }
         let Content { text, extras } = content.ok()?;
         let text = self.walk.state.ids.translate_ids(&without_tokens(text.as_str()));
-        let text = self.walk.state.cut(text, place);
+        let text = self.walk.state.cut(text, location);
         // Slack adds `rich_text` blocks to every typed message. They only repeat its text.
         // `is_rich` means that the message has more than these blocks. Only then are its extras kept.
         let is_rich = list("blocks").iter().any(|block| block["type"] != "rich_text" && has_known_type(block))
@@ -253,14 +253,14 @@ impl<'a> Reader<'a> {
             self.walk
                 .state
                 .report
-                .lose("message whose blocks and attachments came as text only, of 40,000 characters at most", place);
+                .lose("message whose blocks and attachments came as text only, of 40,000 characters at most", location);
         }
         Some((Text::new(&text).ok()?, extras))
     }
 
     /// Adds the files whose contents can be imported to `uploads`. Returns attachments with links to the others, and the
     /// list of all files. If the message has no text, the attachments also name the uploads and the deleted files.
-    fn files(&mut self, record: &Value, posted_at: Timestamp, place: &str) -> (Vec<Value>, Vec<ListedFile>) {
+    fn files(&mut self, record: &Value, posted_at: Timestamp, location: &str) -> (Vec<Value>, Vec<ListedFile>) {
         let mut links = Vec::new();
         let mut listed = Vec::new();
         let mut position = 0;
@@ -277,10 +277,10 @@ impl<'a> Reader<'a> {
             let Some(title) = [text(file, "name"), text(file, "title")].into_iter().find(|name| !name.is_empty())
             else {
                 listed.push(ListedFile::Hidden);
-                self.walk.state.report.lose(FILE_HIDDEN, place);
+                self.walk.state.report.lose(FILE_HIDDEN, location);
                 continue;
             };
-            let path = self.walk.content_of(file, place);
+            let path = self.walk.content_of(file, location);
             let name = FileName::without_direction_marks(&title.replace(['/', '\\'], "-"));
             let bytes = path.as_ref().and_then(|path| self.walk.files.size(path)).or(file["size"].as_u64());
             listed.push(ListedFile::named(name.as_ref().map_or(title, FileName::as_str), bytes));
@@ -292,20 +292,20 @@ impl<'a> Reader<'a> {
                     links.extend(fallback(title));
                 }
                 _ => {
-                    self.walk.state.report.lose(FILE_LINKED, place);
+                    self.walk.state.report.lose(FILE_LINKED, location);
                     links.push(json!({ "title": title, "title_link": without_tokens(text(file, "url_private")) }));
                 }
             }
         }
         if listed.contains(&ListedFile::Deleted) && listed.contains(&ListedFile::Hidden) {
-            self.walk.state.report.lose(FILES_UNCLEAR, place);
+            self.walk.state.report.lose(FILES_UNCLEAR, location);
         }
         listed.truncate(LISTED_FILES_MAX + 1); // A list above the limit is ignored, and removes no file.
         (links, listed)
     }
 
     /// Thread, edit, reactions, deletion and stars.
-    fn details(&mut self, record: &Value, at: Timestamp, kind: &str, place: &str) -> Vec<ImportedDetail> {
+    fn details(&mut self, record: &Value, at: Timestamp, kind: &str, location: &str) -> Vec<ImportedDetail> {
         let mut with = Vec::new();
         if let Some(first) = instant(&record["thread_ts"]).filter(|first| *first != at) {
             with.push(ImportedDetail::Reply { first, is_shown: kind == "thread_broadcast" });
@@ -316,11 +316,11 @@ impl<'a> Reader<'a> {
                 strings(&reaction["users"]).filter_map(|id| self.walk.state.ids.users.get(id).cloned()).collect();
             let count = reaction["count"].as_u64().unwrap_or(0);
             let unknown = count.saturating_sub(users.len() as u64);
-            self.walk.state.report.lose_many("reaction whose user is unknown", place, unknown);
+            self.walk.state.report.lose_many("reaction whose user is unknown", location, unknown);
             match names::emoji(text(reaction, "name")) {
                 Ok(name) if !users.is_empty() => with.push(ImportedDetail::Reaction(name, users)),
                 Ok(_) => {}
-                Err(_) => self.walk.state.report.lose("reaction with a name that is not allowed", place),
+                Err(_) => self.walk.state.report.lose("reaction with a name that is not allowed", location),
             }
         }
         with.extend(instant(&record[OURS]["deleted_at"]).map(ImportedDetail::DeletedAt));
@@ -334,14 +334,14 @@ impl<'a> Reader<'a> {
                     .walk
                     .state
                     .report
-                    .lose("star without a user: name the maker of the export with --stars-of", place),
+                    .lose("star without a user: name the maker of the export with --stars-of", location),
             }
         }
         if !stars.is_empty() {
             with.push(ImportedDetail::Stars(stars));
         }
         if record["pinned_to"].as_array().is_some_and(|pins| !pins.is_empty()) {
-            self.walk.state.report.lose("pinned message that came without its pin", place);
+            self.walk.state.report.lose("pinned message that came without its pin", location);
         }
         with
     }

@@ -81,8 +81,8 @@ impl Walk {
     /// Splits a file into records without parsing them, so that a malformed record does not affect the others.
     pub(super) fn records<'c>(&mut self, path: &str, content: &'c str) -> Vec<&'c RawValue> {
         let lists = serde_json::Deserializer::from_str(content).into_iter::<Vec<&RawValue>>();
-        let lists =
-            lists.filter_map(|list| list.map_err(|_| self.state.report.lose("file that is no JSON list", path)).ok());
+        let lists = lists
+            .filter_map(|list| list.map_err(|_| self.state.report.lose("file that is not a JSON list", path)).ok());
         lists.flatten().collect()
     }
 

@@ -8,7 +8,7 @@ use lockstep_chat::{
 use lockstep_parse::markdown::escaped;
 use lockstep_text::Parts;
 
-pub const LINK_LOST: &str = "link that cannot become a bookmark: a conversation has 30, each with a web address";
+pub const LINK_LOST: &str = "link that cannot become a bookmark: a conversation has 30, each with an HTTP or HTTPS URL";
 
 /// The longest start of a plain text that has at most `chars_max` characters when it is escaped.
 fn start(plain: &str, chars_max: usize) -> &str {
@@ -27,10 +27,15 @@ fn start(plain: &str, chars_max: usize) -> &str {
 
 impl State {
     /// Both texts have our markup.
-    pub(crate) fn describe(&mut self, topic: &str, purpose: &str, place: &str) -> (Option<Topic>, ImportedDescription) {
+    pub(crate) fn describe(
+        &mut self,
+        topic: &str,
+        purpose: &str,
+        location: &str,
+    ) -> (Option<Topic>, ImportedDescription) {
         let mut description = ImportedDescription::default();
-        let topic = self.fitted("topic", TOPIC_CHARS_MAX, topic, &mut description, place);
-        let purpose = self.fitted("purpose", PURPOSE_CHARS_MAX, purpose, &mut description, place);
+        let topic = self.fitted("topic", TOPIC_CHARS_MAX, topic, &mut description, location);
+        let purpose = self.fitted("purpose", PURPOSE_CHARS_MAX, purpose, &mut description, location);
 
         description.purpose = Purpose::new(&purpose).ok();
         (Topic::new(&topic).ok(), description)
@@ -43,7 +48,7 @@ impl State {
         chars_max: usize,
         text: &str,
         description: &mut ImportedDescription,
-        place: &str,
+        location: &str,
     ) -> String {
         let line = text.replace(char::is_control, " ");
         if line.trim().chars().count() <= chars_max {
@@ -51,19 +56,25 @@ impl State {
         }
 
         let parts = lockstep_text::parse(text);
-        self.bookmark_links(&parts, description, place);
+        self.bookmark_links(&parts, description, location);
 
         let plain = parts.plain().replace(char::is_control, " ");
         let plain = plain.trim();
         let kept = start(plain, chars_max);
         if kept.len() < plain.len() {
             let reason = format!("{noun} that was cut to {chars_max} characters");
-            self.report.lose(&reason, &format!("{place}, which loses \"{:.80}\"", &plain[kept.len()..]));
+            self.report.lose(&reason, &format!("{location}, which loses \"{:.80}\"", &plain[kept.len()..]));
         }
         escaped(kept.trim_end())
     }
 
-    pub(crate) fn bookmark(&mut self, title: &str, address: &str, description: &mut ImportedDescription, place: &str) {
+    pub(crate) fn bookmark(
+        &mut self,
+        title: &str,
+        address: &str,
+        description: &mut ImportedDescription,
+        location: &str,
+    ) {
         let all = &mut description.bookmarks;
         if all.iter().any(|(_, known)| known.as_str() == address) {
             return;
@@ -71,18 +82,18 @@ impl State {
 
         match label(first(&[title, address])).zip(BookmarkUrl::new(address).ok()) {
             Some(bookmark) if all.len() < BOOKMARKS_MAX => all.push(bookmark),
-            Some(_) | None => self.report.lose(LINK_LOST, &format!("{place}: {address}")),
+            Some(_) | None => self.report.lose(LINK_LOST, &format!("{location}: {address}")),
         }
     }
 
-    fn bookmark_links(&mut self, parts: &Parts, description: &mut ImportedDescription, place: &str) {
+    fn bookmark_links(&mut self, parts: &Parts, description: &mut ImportedDescription, location: &str) {
         for spans in parts.blocks.iter().flat_map(|block| block.spans.chunk_by(|one, next| one.link == next.link)) {
             let title = String::from_iter(spans.iter().map(|span| span.text.as_str()));
             // The text itself keeps a typed address of mail.
             if let Some(address) = spans[0].link.as_deref()
                 && address.strip_prefix("mailto:") != Some(&title)
             {
-                self.bookmark(&title, address, description, place);
+                self.bookmark(&title, address, description, location);
             }
         }
     }

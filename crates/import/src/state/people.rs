@@ -2,6 +2,11 @@
 //!
 //! A person is known by the id at the source. An equal address, or else an equal handle, proposes an existing account. It goes
 //! to the person only if the operator has confirmed that.
+//!
+//! In a later import, an account keeps its username, and takes a new display name unless it has been given one in
+//! Lockstep. A person who has left is disabled only once. A person who is active in the export but disabled in Lockstep
+//! stays disabled. An unused account becomes a guest only once, and the report names all other changes between guest
+//! and member, with the command for each.
 
 use super::State;
 use crate::names::{Names, first, label};
@@ -149,7 +154,8 @@ impl State {
         let known = directory.imported.get(&source).map(|known| known.user.clone());
         let chosen = directory.chosen.get(id).or(directory.chosen.get(handle)).cloned();
         let is_chosen = chosen.is_some();
-        // An export of Lockstep keeps its user names. Names from an open cluster need not be handles, and stay valid.
+        // An export of Lockstep keeps its user names. Names from a cluster without accounts need not be handles, and
+        // stay valid.
         let is_for_webhooks = handle == UserName::webhook().as_str() && listed.email.is_empty();
         let is_free = |_: &UserName| self.report.workspace == TEAM && (is_for_webhooks || names.reserve(handle));
         let ours = || UserName::new(handle).ok().filter(is_free);
@@ -285,7 +291,8 @@ impl State {
         let is_imported = directory.imported.get(&person.source).and_then(address_of).as_ref() == Some(&here);
 
         if here != there && is_imported && directory.is_in_use(user) && !directory.is_outdated {
-            let note = format!("@{user} has the address {there} at {}, but keeps {here} here", self.report.program);
+            let note =
+                format!("@{user} has the email address {there} at {}, but keeps {here} here", self.report.program);
             self.report.notes.push(format!("{note}; `lockstep user change {user} --email ADDRESS` changes that"));
         }
     }

@@ -1,4 +1,7 @@
 //! Reads all objects of the bucket once a month, in short steps between the job's other work.
+//!
+//! A missing object is found within 6 hours. The full check reads at most 4 objects or 4 MiB a second on average, and
+//! starts again 30 days later. A damaged object is read again every 10 minutes.
 
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{FileId, ReadManifests};

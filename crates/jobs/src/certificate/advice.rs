@@ -17,7 +17,7 @@ const PAUSE_MAX: Duration = Duration::from_secs(6 * 3_600);
 pub(super) async fn follow(api: &ClientApi, wanted: Wanted) {
     loop {
         let pause = ask(api, &wanted).await.unwrap_or_else(|error| {
-            log::warn!("certificate: the authority gives no time for the renewal of {}: {error}", wanted.host);
+            log::warn!("certificate: the certificate authority suggests no renewal time for {}: {error}", wanted.host);
             PAUSE_MAX
         });
         sleep(pause.clamp(PAUSE_MIN, PAUSE_MAX)).await;

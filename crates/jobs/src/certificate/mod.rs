@@ -6,7 +6,7 @@
 //!
 //! One metadata record holds the ACME account, the open challenge and the certificate. A write names the record that it
 //! replaces, so only one of two rivals begins an order, without a lease. The challenge is stored before the certificate
-//! authority is told, so every gateway can respond to it.
+//! authority is notified, so every gateway can respond to it.
 //!
 //! Not here: the talk with the authority (`lockstep_outgoing::acme`).
 
@@ -141,7 +141,7 @@ impl CertificateJob {
                 self.tls.supply(certified);
                 (self.keep_copy)(&format!("{chain}\n{key}"));
                 api.former_hosts.get_or_init(|| self.former_hosts.clone());
-                log::info!("certificate: this gateway shows the current one for {host}");
+                log::info!("certificate: this gateway serves the current one for {host}");
             }
             Ok(certified) => self.tls.supply_for(host, certified),
             Err(reason) => log::warn!("certificate: {reason}"),

@@ -1,6 +1,12 @@
 //! The stored state of the certificates, and the rule for the time of the next order. Times are seconds since 1970.
 //!
-//! An order is recorded before it begins. So neither crashes nor restarts nor several gateways exceed the limits.
+//! A 90-day certificate is renewed after 59 days, or earlier if the certificate authority advises it (ARI), which is
+//! checked at least every 6 hours. A failed order is retried after 1, 5, 15 and 45 minutes, and eventually every 4
+//! hours. There are at most four orders in an hour, and none during a pause that the certificate authority has
+//! requested. An order is recorded before it begins, so these limits also hold across crashes, restarts and several
+//! gateways.
+//!
+//! No user or admin can read the private key through the API.
 
 use super::given::Originals;
 use lockstep_chat::MetadataName;
@@ -76,7 +82,7 @@ impl ClusterMetadata for Certificates {
 }
 
 impl Certificates {
-    /// Adds the state if it is new. All hosts share the account at an authority.
+    /// Adds the state if it is new. All hosts share the account at a certificate authority.
     pub(super) fn state(&mut self, wanted: &Wanted) -> &mut State {
         let place = self.states.iter().position(|state| state.is_for(wanted)).unwrap_or_else(|| {
             let Wanted { host, directory, .. } = wanted.clone();

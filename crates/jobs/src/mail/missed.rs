@@ -1,4 +1,4 @@
-//! Sends a user one mail for all items that have stayed new.
+//! Sends a user one email for all inbox items that are still new. Accounts that have never been used get none.
 
 use super::CONNECTIONS_MAX;
 use crate::notifications::{Delivered, Medium, ReceiverTask, Span, local_text};

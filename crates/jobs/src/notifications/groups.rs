@@ -8,7 +8,7 @@ use lockstep_protocol::feed::{Change, FeedEvent, Page, Position, Subject};
 use lockstep_protocol::ids::Timestamp;
 use std::collections::{BTreeMap, VecDeque};
 
-/// A place in the events.
+/// A position in the events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Cursor {
     pub(super) position: Option<Position>,
@@ -21,7 +21,7 @@ struct Pass {
     span: Span,
     /// The user who wrote all of its messages, and so needs no notification.
     author: Option<UserName>,
-    /// The place before its first event, with the number of that place.
+    /// The position before its first event, with the number of that position.
     from: (u64, Cursor),
 }
 
@@ -91,7 +91,7 @@ impl RecipientGroups {
         self.cursor.1
     }
 
-    /// The place up to which the receivers of all events are listed.
+    /// The position up to which the receivers of all events are listed.
     pub(super) fn finished(&self) -> Cursor {
         let passes = self.passes.values().flat_map(|all| all.running.iter().map(|(pass, _)| pass).chain(&all.next));
         passes.map(|pass| pass.from).min_by_key(|(number, _)| *number).unwrap_or(self.cursor).1

@@ -225,8 +225,8 @@ impl<M: Medium> Notifications<'_, M> {
                 || when.1.0 > saved_when.1.0 + IDLE_SAVE_ENTRIES;
             // The job's own writes move only the position. They must not cause further ones.
             let has_moved = progress.through != saved.through && is_overdue;
-            let has_news = (progress.retrying, &progress.trouble) != (saved.retrying, &saved.trouble);
-            if changes.is_empty() && !has_moved && !has_news {
+            let has_changed = (progress.retrying, &progress.trouble) != (saved.retrying, &saved.trouble);
+            if changes.is_empty() && !has_moved && !has_changed {
                 continue;
             }
             if self.save(changes, (&saved, &progress), &mut stored).await? {

@@ -1,4 +1,5 @@
-//! Translates the texts that Lockstep writes into a message for its author. The page does so in `views/text/stock.js`.
+//! Translates the texts that Lockstep writes into a message for its author. The web app does so in
+//! `views/text/stock.js`.
 
 use lockstep_chat::NO_COMMENT;
 use lockstep_gateway::languages::Language;

@@ -1,4 +1,7 @@
 //! Chooses the link of a message that gets a preview, and shares the fetches fairly among the authors.
+//!
+//! An author with 50 links waiting gets no previews for further ones. A preview is deleted with its message, or by an
+//! edit that removes its link.
 
 use lockstep_actors::panics;
 use lockstep_chat::{

@@ -7,7 +7,7 @@ use lockstep_gateway::service::ClientService;
 use lockstep_protocol::operation::{IdempotencyKey, OperationError, ScopedKey};
 
 const ATTEMPTS_MAX: u32 = 20;
-const UNFIT: ServiceError = ServiceError::Internal("a bulletin does not fit into a message");
+const UNFIT: ServiceError = ServiceError::Internal("an admin notification does not fit into a message");
 
 pub struct Admins<'a> {
     service: &'a ClientService,

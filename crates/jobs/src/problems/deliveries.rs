@@ -90,7 +90,7 @@ impl Deliveries {
         for delivery in self.all.iter_mut().filter(|delivery| delivery.is_owed_to(address, now)) {
             let sent = send(delivery, address).await;
             if let Err(fault) = &sent {
-                log::warn!("a mail to the admins has failed: {fault}");
+                log::warn!("an email to the admins has failed: {fault}");
                 if let Next::Retry(wanted) = fault.next {
                     return Some((now - delivery.begun_at).clamp(ROUND, PAUSE_MAX).max(wanted));
                 }

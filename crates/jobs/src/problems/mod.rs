@@ -1,4 +1,4 @@
-//! Each gateway looks for problems. The live gateway with the first name tells the admins of them, and of the risks.
+//! Each gateway looks for problems. The live gateway with the first name notifies the admins of them, and of the risks.
 //!
 //! Two gateways may both think that they are first. That does no harm, because `maintenance::findings` decides in the cluster metadata.
 
@@ -164,17 +164,17 @@ impl ProblemsJob {
         }
 
         // A full disk refuses the post. The mail is enough then.
-        let is_told = |delivery: &Delivery| delivery.is_posted || delivery.is_mailed;
+        let is_delivered = |delivery: &Delivery| delivery.is_posted || delivery.is_mailed;
         let mailer = api.outgoing.mailer.borrow().clone();
         let finished = self.outage.mail(&mut self.deliveries, mailer.as_deref()).await;
         for delivery in finished {
-            if is_told(delivery) {
+            if is_delivered(delivery) {
                 let remove =
                     |findings: &mut KnownFindings| findings.outbox.retain(|other| *other != delivery.notification);
                 api.service.change_findings(remove).await?;
             }
         }
 
-        if self.deliveries.all.iter().all(is_told) { Ok(()) } else { posted }
+        if self.deliveries.all.iter().all(is_delivered) { Ok(()) } else { posted }
     }
 }

@@ -66,7 +66,7 @@ impl Outage {
         let AdminNotification { id, title, text, .. } = &delivery.notification;
         let subject = format!("[Lockstep] {title}: {}", text.lines().next().unwrap_or_default());
         let reason = if delivery.is_posted { "you are an admin" } else { "it could not post in the chat" };
-        let origin = format!("{} has sent this mail, because {reason}.", self.gateway);
+        let origin = format!("{} has sent this email, because {reason}.", self.gateway);
         let parts = [
             Part::Paragraph(text.clone()),
             Part::Paragraph(origin),

@@ -1,6 +1,11 @@
 //! Retention: every gateway periodically looks for channels with expired messages, and asks the cluster to remove these
 //! messages. The same operation removes abandoned uploads.
 //!
+//! A gateway checks every 10 minutes, and removes nothing for a day after its clock jumps forward. If all clocks are
+//! wrong when it starts, it trusts them. A failed check is logged as a warning, and counted in
+//! `lockstep_retention_failures_total`. For 10 minutes, a gateway can still send an expired message as part of a recent
+//! event, such as a reaction.
+//!
 //! Not here: which messages have expired. Each data node decides that from the log (`lockstep_chat::retention`).
 
 use lockstep_actors::wall_clock::now;
@@ -65,7 +70,7 @@ impl Job for RetentionJob {
 pub async fn check(service: &ClientService, now: Option<Timestamp>) -> Result<(), String> {
     let removed = match now {
         Some(now) => remove_old(service, now).await,
-        None => Err(ServiceError::Internal("this machine's clock jumped forward, and is believed only after a day")),
+        None => Err(ServiceError::Internal("this machine's clock jumped forward, and is trusted only after a day")),
     };
 
     let reason = match removed {

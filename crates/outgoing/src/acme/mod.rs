@@ -31,7 +31,7 @@ pub struct Wanted {
 pub enum Keep {
     /// The credentials of a new account.
     Account(String),
-    /// The answer that all servers of the host must give at port 80. It begins with its token and a dot.
+    /// The response that all servers of the host must give at port 80. It begins with its token and a dot.
     Challenge(String),
 }
 
@@ -118,7 +118,7 @@ fn explain(wanted: &Wanted, error: &Error, pause: Duration) -> OutgoingError {
         let cause = causes(error).last().unwrap_or(error);
         let directory = &wanted.directory;
         let remedy = "check `acme.directory`, `outgoing.tls_authority`, and this machine's access to the internet";
-        let text = format!("the authority at {directory} gives no usable answer; {remedy} ({cause})");
+        let text = format!("the certificate authority at {directory} sent no usable response; {remedy} ({cause})");
         return OutgoingError::new(&wanted.host, Step::Connection, text).then(Next::Retry(pause));
     };
     let kind = r#type.as_deref().and_then(|name| name.rsplit(':').next()).unwrap_or_default();
@@ -133,19 +133,23 @@ fn explain(wanted: &Wanted, error: &Error, pause: Duration) -> OutgoingError {
 /// For the errors of RFC 8555, section 6.7.
 fn remedy(kind: &str) -> &'static str {
     match kind {
-        "dns" => "the authority finds no address for this name; add an A or AAAA record for this server to the DNS",
+        "dns" => {
+            "the certificate authority finds no IP address for this name; add an A or AAAA record for this server to the DNS"
+        }
         "connection" => {
-            "the authority cannot reach port 80; open it in the firewall, and check that the DNS points here"
+            "the certificate authority cannot reach port 80; open it in the firewall, and check that the DNS points here"
         }
         "unauthorized" | "incorrectResponse" | "tls" => {
-            "another server answered the authority; let all A and AAAA records of this name point to Lockstep's machines"
+            "another server responded to the certificate authority; let all A and AAAA records of this name point to Lockstep's machines"
         }
-        "caa" => "a CAA record forbids this authority; allow it in the DNS",
-        "rateLimited" => "a rate limit of the authority is reached; wait, because Lockstep tries again when it ends",
-        "invalidContact" | "unsupportedContact" => "the authority refuses the contact; correct `acme.email`",
-        "accountDoesNotExist" => "the authority has lost the account; wait, because the next try makes a new one",
+        "caa" => "a CAA record forbids this certificate authority; allow it in the DNS",
+        "rateLimited" => "a rate limit of the certificate authority is reached; Lockstep retries when it resets",
+        "invalidContact" | "unsupportedContact" => {
+            "the certificate authority refuses the contact; correct `acme.email`"
+        }
+        "accountDoesNotExist" => "the certificate authority has lost the account; the next attempt creates a new one",
         _ => {
-            "the authority refuses the order; use another host name, another `acme.directory`, or your own certificate"
+            "the certificate authority refuses the order; use another host name, another `acme.directory`, or your own certificate"
         }
     }
 }

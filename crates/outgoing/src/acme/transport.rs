@@ -43,7 +43,7 @@ impl Transport {
 
     async fn exchange(self, request: Request<BodyWrapper<Bytes>>) -> Result<BytesResponse, Error> {
         if request.uri().scheme_str() != Some("https") {
-            return Err(Error::Other("it names an address without https://".into()));
+            return Err(Error::Other("it names a URL without https://".into()));
         }
 
         let is_directory = Some(request.uri()) == self.directory.as_ref();
@@ -55,7 +55,7 @@ impl Transport {
         self.retry_after_s.store(pause_s.unwrap_or(0), Ordering::Relaxed);
         let body = Limited::new(body, ANSWER_BYTES_MAX).collect().await.map_err(Error::Other)?.to_bytes();
         if is_directory && nonce_address(&body).is_none() {
-            return Err(Error::Other(format!("the answer {} is no ACME directory", parts.status).into()));
+            return Err(Error::Other(format!("the response {} is not an ACME directory", parts.status).into()));
         }
         Ok(BytesResponse { parts, body: Box::new(body) })
     }
@@ -64,7 +64,7 @@ impl Transport {
 impl HttpClient for Transport {
     fn request(&self, request: Request<BodyWrapper<Bytes>>) -> BoxFuture<'static, Result<BytesResponse, Error>> {
         let exchange = tokio::time::timeout(TIMEOUT, self.clone().exchange(request));
-        Box::pin(async { exchange.await.unwrap_or_else(|_| Err(Error::Other("no answer came in time".into()))) })
+        Box::pin(async { exchange.await.unwrap_or_else(|_| Err(Error::Other("the request timed out".into()))) })
     }
 }
 

@@ -5,8 +5,7 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use url::Url;
 
-const FORM: &str =
-    "write the address as https://HOST/BUCKET or s3://BUCKET. A folder of a-z, 0-9, dot, _ and - may follow";
+const FORM: &str = "write the URL as https://HOST/BUCKET or s3://BUCKET. A folder of a-z, 0-9, dot, _ and - may follow";
 /// Most servers without regions accept this one.
 const USUAL_REGION: &str = "us-east-1";
 /// These providers print `BUCKET.REGION.DOMAIN`. At other domains, a host of that form may be a server with many buckets.

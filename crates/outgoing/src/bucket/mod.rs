@@ -44,7 +44,7 @@ pub struct Page {
     pub next: Option<Cursor>,
 }
 
-/// The place at which a listing goes on.
+/// The cursor at which a listing continues.
 pub struct Cursor {
     token: String,
     seen: BTreeSet<String>,
@@ -224,7 +224,7 @@ impl Bucket {
 
     fn unexpected(&self) -> OutgoingError {
         let cause =
-            "its answer is not that of an S3 server; check the port, and write the address as https://HOST/BUCKET";
+            "its response is not that of an S3 server; check the port, and write the URL as https://HOST/BUCKET";
         OutgoingError::new(self.host(), Step::Answer, cause)
     }
 

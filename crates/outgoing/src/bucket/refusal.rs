@@ -68,7 +68,7 @@ impl Refusal {
         } else if says(&["region", "scope", "redirect"]) {
             format!("the region is wrong; use {}", self.region().as_deref().unwrap_or("the one of the bucket"))
         } else if code == "NoSuchBucket" {
-            "the bucket does not exist; create it, or correct the address".to_owned()
+            "the bucket does not exist; create it, or correct the URL".to_owned()
         } else if self.status == 507
             || says(&["quota", "storagefull", "storage cap", "no space", "no writable volumes"])
         {
@@ -76,15 +76,15 @@ impl Refusal {
         } else if says(&["cap exceeded"]) {
             "the account has reached its cap on downloads or requests; raise it at the provider".to_owned()
         } else if code == "AccessDenied" {
-            format!("the access key may not {verb} objects in this bucket; give it this right")
+            format!("the access key may not {verb} objects in this bucket; grant it this permission")
         } else if is_server_fault(self.status) {
             return OutgoingError::new(
                 host,
                 Step::Answer,
-                format!("the server has a fault at the moment ({})", said.trim()),
+                format!("the server has a temporary error ({})", said.trim()),
             );
         } else {
-            format!("the server refuses to {verb} objects; check the address and its port")
+            format!("the server refuses to {verb} objects; check the URL and its port")
         };
         OutgoingError::new(host, Step::Answer, format!("{advice} ({})", said.trim())).then(Next::GiveUp)
     }

@@ -36,7 +36,7 @@ fn reply(status: u16, body: &str) -> String {
 #[actix_rt::test]
 async fn a_closed_connection_is_told_in_plain_words() {
     let plain = mock(|_| String::new()).await.get("a", 1).await.expect_err("a fault");
-    assert!(plain.cause.starts_with("the server does not answer"), "{plain}");
+    assert!(plain.cause.starts_with("the server closed the connection"), "{plain}");
 
     let without_close_notify = std::io::Error::from(std::io::ErrorKind::UnexpectedEof);
     assert_eq!(OutgoingError::of_connection(&plain.host, Step::Connection, "it broke", &without_close_notify), plain);

@@ -64,7 +64,8 @@ async fn connect(policy: Arc<Policy>, uri: Uri, handshake_max: Duration) -> Resu
     let failed = |error: String| OutgoingError::new(host, Step::Tls, format!("TLS failed: {error}"));
     let name = server_name(host).map_err(|error| failed(error.to_string()))?;
     let secured = TlsConnector::from(policy.tls().map_err(failed)?).connect(name, TokioIo::new(stream));
-    let secured = timeout(handshake_max, secured).await.map_err(|_| failed("the server does not answer".to_owned()))?;
+    let secured =
+        timeout(handshake_max, secured).await.map_err(|_| failed("the server does not respond".to_owned()))?;
     Ok(MaybeHttpsStream::Https(TokioIo::new(
         secured.map_err(|error| OutgoingError::of_connection(host, Step::Tls, "TLS failed", &error))?,
     )))
@@ -171,7 +172,7 @@ mod tests {
         let uri = format!("https://{host}/").parse().expect("an address");
         let connected = connect(Policy::new(vec![host], Vec::new()).into(), uri, Duration::from_millis(10));
         let ended = timeout(Duration::from_secs(60), connected).await.expect("an end");
-        assert!(ended.is_err_and(|fault| fault.to_string().contains("does not answer")));
+        assert!(ended.is_err_and(|fault| fault.to_string().contains("does not respond")));
     }
 
     #[actix_rt::test]

@@ -25,7 +25,7 @@ pub struct Download {
 }
 
 pub(super) fn silent(host: &str) -> OutgoingError {
-    OutgoingError::new(host, Step::Answer, format!("nothing came for {} s", SILENCE_MAX.as_secs()))
+    OutgoingError::new(host, Step::Answer, format!("no data arrived for {} s", SILENCE_MAX.as_secs()))
 }
 
 impl Download {

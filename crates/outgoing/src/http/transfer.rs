@@ -13,7 +13,7 @@ use url::Url;
 const BYTES_PER_S_MIN: usize = 16 << 10;
 
 impl Client {
-    /// Any status is a response. An answer above `bytes_max` is a fault.
+    /// Any status is a response. A response above `bytes_max` is a fault.
     pub(crate) async fn transfer(
         &self,
         method: Method,
@@ -29,7 +29,7 @@ impl Client {
         let mut bytes = Vec::new();
         while let Some(part) = time::timeout(SILENCE_MAX, parts.next()).await.map_err(|_| silent(host))?.transpose()? {
             if bytes.len() + part.len() > bytes_max {
-                return Err(OutgoingError::new(host, Step::Answer, format!("its answer has over {bytes_max} bytes")));
+                return Err(OutgoingError::new(host, Step::Answer, format!("its response has over {bytes_max} bytes")));
             }
             bytes.extend_from_slice(&part);
         }

@@ -118,7 +118,7 @@ impl Server {
         secured.map_err(|_| WireError::Silent.to_string())?.map_err(|error| {
             if is_certificate_error(&error) {
                 format!(
-                    "its certificate is not accepted ({error}); check the host, or name its authority with --authority"
+                    "its certificate is not accepted ({error}); check the host, or name its certificate authority with --authority"
                 )
             } else {
                 format!("TLS has failed ({error}); check whether the port needs ldap:// or ldaps://")
@@ -199,7 +199,7 @@ impl<'a> Ldap<'a> {
     async fn with_all_ranges(&mut self, mut entry: Entry) -> Result<Entry, OutgoingError> {
         while let Some(range) = entry.next_range() {
             let more = self.search(&entry.dn, Scope::Base, ANY_ENTRY, vec![&range]).await?.pop();
-            let cut = || self.server.unusable(format!("the members of {} are cut", entry.dn));
+            let cut = || self.server.unusable(format!("the members of {} are truncated", entry.dn));
             let more = more.filter(|more| entry.is_continued_by(more)).ok_or_else(cut)?;
             entry.append(more);
         }

@@ -1,5 +1,10 @@
 //! Collects all members of a group: also those of nested groups that no list has, and those whose primary group it is.
 //!
+//! This is done for groups with the role `guest`. A person's primary group is named by `primaryGroupID` or `gidNumber`.
+//! Each member who is not in the team costs one request. A member that the account cannot read, such as one from
+//! another domain, stops the sync. Outside Active Directory, a completely hidden group looks like a deleted one, and is
+//! skipped.
+//!
 //! Not here: the requests. The caller reads each entry that `next_unread` names.
 
 use super::entry::{Entry, LdapGroup, LdapPerson, normalized};

@@ -43,9 +43,9 @@ const PAGING: &str = "1.2.840.113556.1.4.319";
 pub(super) enum WireError {
     #[error("the connection has failed ({0}); check the address and the port")]
     Broken(#[from] io::Error),
-    #[error("no answer in {} s", TIMEOUT.as_secs())]
+    #[error("no response in {} s", TIMEOUT.as_secs())]
     Silent,
-    #[error("the answer is no LDAP; check the port, and whether it needs ldaps://")]
+    #[error("the response is not LDAP; check the port, and whether it needs ldaps://")]
     Malformed,
     #[error("a filter is malformed; write it as in (objectClass=person)")]
     Filter,

@@ -49,7 +49,7 @@ async fn fetch(
     let json = json_guard::tree(&answer.text).unwrap_or_default();
     let Some(token) = json["access_token"].as_str() else {
         let said = json["error_description"].as_str().or(json["error"].as_str()).unwrap_or_default();
-        let advice = "the provider gives no token for mail; check the client's id, secret and scope";
+        let advice = "the provider issued no token for email; check the client's id, secret and scope";
         return Err(OutgoingError::new(&answer.host, Step::SignIn, format!("{advice} ({} {said})", answer.status)));
     };
     let life_s = json["expires_in"].as_u64().unwrap_or_default().min(LIFE_S_MAX);

@@ -54,7 +54,7 @@ impl Attempt {
 /// Checks the form of an issuer. Plain HTTP would expose the client's secret, so only loopback may use it.
 pub fn issuer_url(issuer: &str) -> Result<Url, OutgoingError> {
     let is_safe = |url: &Url| url.scheme() == "https" || (url.scheme() == "http" && is_loopback(url));
-    let rule = "must be an address with https://, such as https://accounts.google.com";
+    let rule = "must be a URL with https://, such as https://accounts.google.com";
     Url::parse(issuer).ok().filter(is_safe).ok_or_else(|| OutgoingError::new("the issuer", Step::Address, rule))
 }
 
@@ -110,7 +110,7 @@ impl OpenId {
             }
             fault => fault,
         })?;
-        // The page opens this address, so it must not be a script.
+        // The web app opens this address, so it must not be a script.
         if !["https", url.scheme()].contains(&metadata.authorization_endpoint().url().scheme()) {
             return Err(OutgoingError::new(&host, Step::SignIn, "its authorization endpoint must begin with https://"));
         }
@@ -168,8 +168,9 @@ impl OpenId {
         nonce: Option<&str>,
         is_enough: impl Fn(&Claims) -> bool,
     ) -> Result<Redeemed, OutgoingError> {
-        let token =
-            tokens.json["id_token"].as_str().ok_or_else(|| self.fault("its answer has no ID token with a subject"))?;
+        let token = tokens.json["id_token"]
+            .as_str()
+            .ok_or_else(|| self.fault("its response has no ID token with a subject"))?;
         let checked = self.check(token, nonce);
         let mut claims = checked.map_err(|cause| self.fault(format!("its ID token is invalid: {cause}")))?;
         let user_info_fault = if let Some(url) = self.metadata.userinfo_endpoint()
@@ -188,7 +189,7 @@ impl OpenId {
         url: &str,
         access_token: Option<&str>,
     ) -> Result<(), OutgoingError> {
-        let bearer = format!("Bearer {}", access_token.ok_or_else(|| self.fault("its answer has no access token"))?);
+        let bearer = format!("Bearer {}", access_token.ok_or_else(|| self.fault("its response has no access token"))?);
         let headers = [("authorization", bearer.as_str()), ("accept", "application/json")];
         let answer = self.http.send((Method::GET, url), &headers, Vec::new(), ANSWER_BYTES_MAX).await?;
         let unusable = format!("its UserInfo endpoint sent no JSON about this person (status {})", answer.status);

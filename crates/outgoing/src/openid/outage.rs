@@ -1,7 +1,12 @@
-//! Decides whether the provider is down. That lets passkeys work, so a visitor must not be able to cause it.
+//! Decides whether the provider is down. Passkeys work during an outage, so a visitor must not be able to cause one.
 //!
-//! Anybody can begin sign-ins until the provider or a proxy turns this gateway away. So a refusal is no outage, and a failure
-//! counts only if it comes again while the gateway sends nothing else.
+//! At each passkey sign-in, the gateway requests the provider's metadata and keys. The provider is down only if that
+//! fails twice, with no response, status 404, or a status of 500 or above. Any other response counts as up, even if the
+//! sign-in page is broken. A person who is allowed a local password does not depend on the provider, and neither does
+//! their passkey.
+//!
+//! Anybody can begin sign-ins until the provider or a proxy blocks this gateway. A refusal is therefore not an outage,
+//! and the second failure counts only if the gateway sends nothing else meanwhile.
 
 use super::ANSWER_BYTES_MAX;
 use crate::error::{Next, OutgoingError, Step};
@@ -76,7 +81,7 @@ async fn fetch(client: &Client, address: &str) -> Result<String, OutgoingError> 
         return Err(OutgoingError::new(
             &answer.host,
             Step::Answer,
-            format!("it answers with status {}", answer.status),
+            format!("it responds with status {}", answer.status),
         ));
     }
     Ok(answer.text)

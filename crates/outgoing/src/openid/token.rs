@@ -1,6 +1,8 @@
-//! Checks an ID token, by section 3.1.3.7 of OpenID Connect Core. The library checks the signature.
+//! Checks an ID token, by section 3.1.3.7 of OpenID Connect Core. A token with additional audiences must name Lockstep
+//! in `azp`.
 //!
-//! The library's own check parses all standard claims, so an odd type of an unused one would end the sign-in.
+//! The library checks only the signature. Its own check parses all standard claims, so an unexpected type in an unused
+//! claim would make the sign-in fail.
 
 use super::{Claims, OpenId};
 use data_encoding::BASE64URL_NOPAD;
@@ -35,7 +37,7 @@ fn require(is_fine: bool, cause: &'static str) -> Result<(), &'static str> {
 impl OpenId {
     /// The error is the cause, for people. A refreshed token needs no nonce.
     pub(super) fn check(&self, token: &str, nonce: Option<&str>) -> Result<Claims, &'static str> {
-        let malformed = "it is no signed JWT; turn the encryption of tokens off";
+        let malformed = "it is not a signed JWT; turn the encryption of tokens off";
         let (signed, signature) = token.rsplit_once('.').ok_or(malformed)?;
         let (header, payload) = signed.split_once('.').ok_or(malformed)?;
         let signature = BASE64URL_NOPAD.decode(signature.as_bytes()).map_err(|_| malformed)?;
@@ -56,7 +58,7 @@ impl OpenId {
             true => fits(&CoreJsonWebKey::new_symmetric(self.client_secret.clone().into_bytes())),
             false => self.metadata.jwks().keys().iter().filter(is_meant).any(fits),
         };
-        require(is_right, "its signature fits no key of the provider")
+        require(is_right, "its signature matches no key of the provider")
     }
 
     fn check_claims(&self, claims: &Claims, nonce: Option<&str>) -> Result<(), &'static str> {

@@ -75,11 +75,11 @@ impl Decoder {
         answer
     }
 
-    /// A cap that ends the child is no bug. The message of a panic may quote the page, so only its place is logged.
+    /// A cap that ends the child is no bug. The message of a panic may quote the page, so only its location is logged.
     fn report_end(&self, ended: &Output) -> (String, Result<Vec<u8>, DecoderEnded>) {
         let log = String::from_utf8_lossy(&ended.stderr);
         let Some((_, place)) = log.lines().find_map(|line| line.split_once(" panicked at ")) else {
-            return (format!("has ended with {}", ended.status), Ok(Vec::new()));
+            return (format!("has exited with {}", ended.status), Ok(Vec::new()));
         };
 
         (self.on_panic)();

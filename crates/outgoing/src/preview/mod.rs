@@ -1,7 +1,17 @@
 //! Fetches the title, the description and a small picture of a linked page.
 //!
-//! Each request passes the guard of `http`, also after a redirect or a refresh, and for each picture. The sizes, the
-//! time and the number of redirects have limits, so a page can cost only a bounded amount of work.
+//! A link with `http:` is fetched over HTTPS. The fetcher understands gzip, deflate, `<base>` and the encoding of
+//! XHTML, but runs no scripts and does not read Brotli. It follows a `<meta>` refresh of up to 10 s, unless the page
+//! has `og:title` or `twitter:title`. The picture is the first of `og:image:secure_url`, `og:image` and `twitter:image`
+//! that loads.
+//!
+//! Each request passes the guard of `http`, also after a redirect or a refresh, and for each picture. These limits
+//! bound the work that a page can cause:
+//!
+//! - A page may have 1 MiB, and a picture 5 MiB and 16 million pixels, also after decompression.
+//! - Each response gets 10 s to begin and 10 s for its body.
+//! - A page gets 6 requests and 20 s including redirects and refreshes, and its pictures together get the same.
+//! - Each decoder process gets 384 MiB and 8 s.
 
 pub mod decoder;
 mod inflate;

@@ -1,8 +1,8 @@
-//! The messages to the client of a web socket.
+//! The messages to the client of a WebSocket.
 //!
 //! Their frames gather in one buffer, so that one write carries many. Within [`Writer::directly`], the socket's task
-//! writes the buffer itself before it sleeps. All other bytes go to the connection's task, as parts of the answer's body.
-//! Bytes that wait count in the client's budget.
+//! writes the buffer itself before it sleeps. All other bytes go to the connection's task, as parts of the response's
+//! body. Bytes that wait count in the client's budget.
 
 use crate::http::queue::Closed;
 use crate::limits::memory::{Budget, Claim};
@@ -79,7 +79,7 @@ impl Shared {
 #[derive(Clone)]
 pub struct Writer(Rc<Shared>);
 
-/// The answer's body.
+/// The response's body.
 pub(super) struct Parts(Rc<Shared>);
 
 pub(super) fn open(shortcut: Option<Shortcut>, budget: &Budget) -> (Writer, Parts) {

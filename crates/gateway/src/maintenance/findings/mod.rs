@@ -1,10 +1,12 @@
-//! Decides when the admins hear of a finding, which is a problem or a risk.
+//! Decides when the admins are notified of a finding, which is a problem or a risk.
 //!
-//! A finding is told once it has been seen for its grace time, with or without breaks. It is over after a calm minute, and
-//! its acceptance ends with it. Each message is stored with the decision, so neither a crash nor a second gateway loses or
-//! doubles it.
+//! A finding is reported once it has been seen for its grace period, with or without breaks. It is over when it has
+//! been gone for a minute, and its acceptance ends with it. Each message is stored with the decision, so neither a
+//! crash nor a second gateway loses or duplicates it. An email goes to each admin's confirmed address at once, also
+//! during quiet hours.
 //!
-//! The admins also hear of the end of a problem. One that returns within an hour is told once more, and then needs a calm hour.
+//! A problem is also reported as resolved. If it returns within an hour, it is reported once more, and then counts as
+//! resolved only after an hour without it.
 //!
 //! Not here: the rules that make findings (`problems` and `risks`).
 
@@ -69,7 +71,7 @@ pub struct AdminNotification {
 #[serde(default)]
 struct Known {
     severity: Severity,
-    /// When it was told or accepted. Zero for a problem of cluster version 13.
+    /// When it was reported or accepted. Zero for a problem of cluster version 13.
     since: Timestamp,
     cause: String,
     has_returned: bool,
@@ -83,7 +85,7 @@ pub struct KnownFindings {
     /// By id.
     #[serde(rename = "told")] // The name in the record of cluster version 13.
     known: BTreeMap<String, Known>,
-    /// When the ends of the last hour were told.
+    /// When the problems of the last hour were reported as resolved.
     ended: BTreeMap<String, Timestamp>,
     /// The number of the last change of the settings that has reached the outbox.
     last_change: u64,
@@ -120,7 +122,9 @@ impl KnownFindings {
         let Finding { id, severity, cause, remedy, .. } = finding.clone();
         let has_returned = self.ended.remove(&id).is_some();
         let (title, end) = match severity {
-            Severity::Problem if has_returned => ("Problem again", " Its end is told after a calm hour."),
+            Severity::Problem if has_returned => {
+                ("Problem again", " It will be reported as resolved after an hour without it.")
+            }
             Severity::Problem => ("Problem", ""),
             Severity::Risk => ("Risk", ""),
         };
@@ -129,7 +133,7 @@ impl KnownFindings {
         self.known.insert(id, Known { severity, since: now, cause, has_returned, accepted_by: None });
     }
 
-    /// The id and the cause of each problem whose end is not told yet.
+    /// The id and the cause of each problem that is not yet reported as resolved.
     pub fn reported_problems(&self) -> impl Iterator<Item = (&str, &str)> {
         let problems = self.known.iter().filter(|(_, known)| known.severity == Severity::Problem);
         problems.map(|(id, known)| (id.as_str(), known.cause.as_str()))
@@ -150,7 +154,7 @@ impl KnownFindings {
         self.known.get(id).is_some_and(|known| known.accepted_by.is_none())
     }
 
-    /// Lets these findings begin anew, so that they are told again, and are not accepted.
+    /// Lets these findings begin anew, so that they are reported again, and are not accepted.
     pub fn forget(&mut self, ids: &[&str]) {
         self.known.retain(|id, _| !ids.contains(&id.as_str()));
     }

@@ -1,4 +1,4 @@
-//! The one list of problems. `lockstep status`, the page, the metrics and the admin notifications all show it.
+//! The one list of problems. `lockstep status`, the web app, the metrics and the admin notifications all show it.
 //!
 //! `of_machines` needs only the reports of the nodes, so it works without a quorum. `of_services` reads the cluster metadata.
 

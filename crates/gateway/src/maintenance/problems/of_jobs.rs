@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 /// A bug stays one problem, together with the jobs and the items that it has ended.
 pub(super) fn add(all: &mut Vec<Problem>, job_failures: &JobFailures, live_gateways: &BTreeSet<String>) {
     for (subject, cause) in job_failures.failures_at(live_gateways).into_iter().filter(|(_, cause)| *cause != BUG) {
-        let remedy = "The problem ends with the next success";
+        let remedy = "The problem is resolved when the job next succeeds";
         all.push(Problem::new(Kind::Job, subject, format!("`{subject}` fails: {cause}"), remedy));
     }
 

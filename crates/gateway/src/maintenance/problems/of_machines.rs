@@ -38,12 +38,11 @@ fn no_quorum(report: &ClusterReport) -> Option<Problem> {
     let cause = match outlook {
         _ if takes_writes => return None,
         Some(outlook) if !outlook.can_serve || outlook.too_few_copies.is_some() => outlook.text(),
-        Some(_) => "no data node leads".to_owned(),
+        Some(_) => "the cluster has no primary".to_owned(),
         None => "no data node answers".to_owned(),
     };
-    let remedy =
-        "Start the missing machines, or mend the network between them. If they are lost, see docs/operate/recovery.md";
-    Some(Problem::new(Kind::NoQuorum, "", format!("The chat takes no messages: {cause}"), remedy))
+    let remedy = "Start the missing machines, or repair the network between them. If they are lost, see docs/operate/recovery.md";
+    Some(Problem::new(Kind::NoQuorum, "", format!("Messages cannot be sent: {cause}"), remedy))
 }
 
 /// Only a cluster that serves can remove a machine.
@@ -127,13 +126,13 @@ fn files(report: &NodeReport) -> Vec<Problem> {
         problem("lost", cause, "Start any absent data node, or see docs/operate/recovery.md")
     });
     let unstored = maintenance.file_failure.as_ref().map(|failure| {
-        let effect = "As a replica it stops all uploads, and otherwise it cannot join";
+        let effect = "As a replica it blocks all uploads, and otherwise it cannot join";
         let cause = format!("node {node} could not store its last file: {failure}. {effect}");
         problem("store", cause, "Repair its disk, or stop it")
     });
     let unerased = maintenance.erase_failure.as_ref().map(|failure| {
         let cause = format!("node {node} cannot erase deleted data: {}", failure.reason);
-        problem("erase", cause, "Mend that, and run `lockstep erase`")
+        problem("erase", cause, "Fix that, and run `lockstep erase`")
     });
     [lost, unstored, unerased].into_iter().flatten().collect()
 }
@@ -196,7 +195,7 @@ fn bug(report: &ClusterReport, machines: &[Machine<'_>]) -> Option<Problem> {
         return None;
     }
 
-    let cause = format!("In the last hour, a bug in Lockstep has ended some work on {titles}. The chat goes on");
+    let cause = format!("In the last hour, a bug in Lockstep has aborted some work on {titles}. The chat still works");
     Some(Problem::new(Kind::Bug, "", cause, "Search the log for `panicked`, and send those lines to the developers"))
 }
 
@@ -231,7 +230,7 @@ pub(super) fn certificates(report: &ClusterReport, chores: Option<&Chores>, now:
             Kind::Certificate,
             &format!("{verb} {process} {port}"),
             cause,
-            "Renew it, as docs/operate/separate-processes.md says",
+            "Renew it, as described in docs/operate/separate-processes.md",
         ))
     };
     report.certificate_ends().into_iter().filter_map(problem).collect()

@@ -37,7 +37,7 @@ pub(super) fn all(report: &ClusterReport, stored: &Stored, now: Timestamp) -> Ve
 fn chores(stored: &Stored, live: &BTreeSet<String>) -> Vec<Problem> {
     let problem = |(chore, process, trouble): (&str, &str, Option<&LastError>)| {
         let LastError { host, cause, .. } = trouble?;
-        let remedy = "Lockstep tries again by itself";
+        let remedy = "Lockstep retries automatically";
         Some(match chore {
             CERTIFICATE => Problem::new(
                 Kind::Certificate,
@@ -77,12 +77,12 @@ fn backups(plan: &BackupPlan, Stored { backups, .. }: &Stored, now: Timestamp) -
             Kind::Backup,
             "damaged",
             cause,
-            "Check that storage, and its rules for expiry. The next backup sends the parts again",
+            "Check that storage, and its lifecycle rules. The next backup sends the parts again",
         )
     });
     let lacking = (backups.lost_files > 0).then(|| {
         let cause = format!(
-            "The last backup lacks files that neither a machine nor the bucket could give: {}",
+            "The last backup lacks files that neither a machine nor the bucket could provide: {}",
             backups.lost_files
         );
         Problem::new(Kind::Backup, "files", cause, "See docs/operate/recovery.md")
@@ -106,7 +106,7 @@ fn no_backup(report: &ClusterReport, stored: &Stored, live: &BTreeSet<String>, n
 
 fn bucket(BucketChoice { settings, trouble, .. }: &BucketChoice) -> Option<Problem> {
     let cause = format!("The bucket for files, {}, fails: {}", settings.as_ref()?.address, trouble.as_ref()?);
-    let remedy = "Until that is mended, new files stay on the machines, and those in the bucket may be unreadable";
+    let remedy = "Until that is fixed, new files stay on the machines, and those in the bucket may be unreadable";
     Some(Problem::new(Kind::Bucket, "", cause, remedy))
 }
 
@@ -117,7 +117,7 @@ fn mail(stored: &Stored, live: &BTreeSet<String>) -> Option<Problem> {
     let job = stored.jobs.get(&JobName::Mail)?;
     let holder = job.lease.as_ref()?.holder.as_str();
     if !live.contains(holder) {
-        let cause = format!("Nobody sends mail: {holder} did so, but it does not answer");
+        let cause = format!("No email is sent, because {holder} was sending it and does not respond");
         return Some(Problem::new(Kind::Mail, "", cause, "Run `lockstep set mail`, so that every machine can send it"));
     }
     // If no mail waits for a retry, the failure was only one receiver's wrong address.
@@ -125,18 +125,18 @@ fn mail(stored: &Stored, live: &BTreeSet<String>) -> Option<Problem> {
         return None;
     }
     let LastError { host, cause, .. } = job.progress.trouble.as_ref()?;
-    let remedy = "Mend that, or change the server with `lockstep set mail`. The mails wait for a day";
-    Some(Problem::new(Kind::Mail, "job", format!("Mail through {host} fails: {cause}"), remedy))
+    let remedy = "Fix that, or change the server with `lockstep set mail`. Emails stay queued for a day";
+    Some(Problem::new(Kind::Mail, "job", format!("Email through {host} fails: {cause}"), remedy))
 }
 
 fn ldap(Ldap { problem, .. }: &Ldap) -> Option<Problem> {
-    let cause = format!("The team does not follow LDAP, so leavers keep their access: {}", problem.as_ref()?);
+    let cause = format!("The LDAP sync fails, so people who have left keep their access: {}", problem.as_ref()?);
     Some(Problem::new(Kind::Directory, "", cause, "`lockstep set ldap --sync` tries again at once"))
 }
 
 fn app(LastError { host, cause, .. }: &LastError) -> Problem {
-    let remedy = "Check that the app runs. `lockstep app list` shows its address";
-    Problem::new(Kind::App, &format!("job {host}"), format!("The app {host} takes no events: {cause}"), remedy)
+    let remedy = "Check that the app runs. `lockstep app list` shows its URL";
+    Problem::new(Kind::App, &format!("job {host}"), format!("The app {host} does not accept events: {cause}"), remedy)
 }
 
 fn settings(Stored { settings, .. }: &Stored, gateways: &BTreeSet<String>) -> Vec<Problem> {
@@ -147,8 +147,10 @@ fn settings(Stored { settings, .. }: &Stored, gateways: &BTreeSet<String>) -> Ve
     let with_mail =
         Vec::from_iter(differing.iter().filter(|(_, name)| *name == MAIL).map(|(gateway, _)| gateway.as_str()));
     let partial = (settings.mail.is_none() && (1..gateways.len()).contains(&with_mail.len())).then(|| {
-        let cause =
-            format!("Only {} can send mail, so people at other machines get no new password", with_mail.join(", "));
+        let cause = format!(
+            "Only {} can send email, so people at other machines cannot reset their passwords",
+            with_mail.join(", ")
+        );
         Problem::new(Kind::Settings, MAIL, cause, "Run `lockstep set mail` for all machines")
     });
     let is_set = |name| match name {
@@ -157,7 +159,9 @@ fn settings(Stored { settings, .. }: &Stored, gateways: &BTreeSet<String>) -> Ve
         _ => !settings.allowed_hosts.is_empty(),
     };
     let overridden = differing.into_iter().filter(|(_, name)| is_set(*name)).map(|(gateway, name)| {
-        let cause = format!("The file of {gateway} has other values than `lockstep set {name}`, and they win there");
+        let cause = format!(
+            "The file of {gateway} has other values than `lockstep set {name}`, and they take precedence there"
+        );
         Problem::new(
             Kind::Settings,
             &format!("{name} {gateway}"),

@@ -68,10 +68,10 @@ fn access(facts: &Facts<'_>) -> Option<Risk> {
     }
 
     match facts.survey.admins.len() {
-        0 => Some(risk("no_admin", "The team has no admin, so nobody hears of problems", ADD_ADMIN)),
+        0 => Some(risk("no_admin", "The team has no admin, so nobody is notified of problems", ADD_ADMIN)),
         1 => Some(risk(
             "one_admin",
-            "The team has one admin, so nobody hears of problems while that person is away",
+            "The team has one admin, so nobody is notified of problems while that person is away",
             ADD_ADMIN,
         )),
         _ => None,
@@ -81,7 +81,7 @@ fn access(facts: &Facts<'_>) -> Option<Risk> {
 /// A team without any backup has the problem `no_backup` instead.
 fn backup_place(Facts { stored, record, .. }: &Facts<'_>) -> Option<Risk> {
     let Some(plan) = &stored.settings.backups else {
-        let cause = "Lockstep sends no backup to another place, so the backups may be lost with the machine";
+        let cause = "Lockstep makes no off-site backups, so the backups may be lost with the machine";
         return stored.backups.last_at.is_some().then(|| risk("local_backups", cause, SET_BACKUPS));
     };
 
@@ -95,9 +95,9 @@ fn recovery_key(Facts { stored, record, now, .. }: &Facts<'_>) -> Option<Risk> {
     let cause = match &record.key_test {
         Some((key, at)) if *key == plan.key && now.0.saturating_sub(at.0) < KEY_TEST_LASTS_US => return None,
         Some((key, _)) if *key == plan.key => {
-            "Nobody has tested the recovery key for a year, and no backup opens without it"
+            "Nobody has tested the recovery key for a year, and no backup can be restored without it"
         }
-        _ => "Nobody has tested the recovery key, and no backup opens without it",
+        _ => "Nobody has tested the recovery key, and no backup can be restored without it",
     };
 
     let remedy = "Copy it from your password manager into a file, and run `lockstep verify --all --key-file FILE`";
@@ -105,14 +105,14 @@ fn recovery_key(Facts { stored, record, now, .. }: &Facts<'_>) -> Option<Risk> {
 }
 
 fn mail(facts: &Facts<'_>) -> Option<Risk> {
-    let cause = "The team has no mail server, so nobody gets a new password, or a mail about an outage";
+    let cause = "The team has no mail server, so it sends no password reset links and no emails about outages";
     let remedy = "Run `lockstep set mail HOST --from ADDRESS --user NAME`";
     (!facts.stored.settings.has_mail()).then(|| risk("no_mail", cause, remedy))
 }
 
 fn ping(facts: &Facts<'_>) -> Option<Risk> {
-    let cause = "No outside service watches Lockstep, so nobody is told if all machines are down";
-    let remedy = "Make a check with a period of one minute at such a service, and run `lockstep set ping URL`";
+    let cause = "No external service monitors Lockstep, so nobody is notified if all machines are down";
+    let remedy = "Create a check with a period of one minute at such a service, and run `lockstep set ping URL`";
     facts.stored.settings.ping.is_none().then(|| risk("no_ping", cause, remedy))
 }
 

@@ -72,7 +72,7 @@ pub struct RiskFacts {
     pub is_in_use: bool,
     /// The risks that the admins knew of in cluster version 13.
     pub known: OldRisks,
-    /// The place of the backups, for each gateway that has it on its own disk.
+    /// The destination of the backups, for each gateway that has it on its own disk.
     pub own_disks: BTreeMap<String, String>,
     /// When a recovery key has last opened a backup, with its public half.
     pub key_test: Option<(PublicKey, Timestamp)>,
@@ -158,7 +158,7 @@ pub async fn read(service: &ClientService, stored: &Stored, own: OwnFileLimits) 
     Ok(Survey::read(service, stored, own).await?.risks(stored, &record))
 }
 
-/// Whether both paths exist, and would be lost with the same disk. A share can hang.
+/// Whether both paths exist, and would be lost with the same disk. A network share can hang.
 pub fn is_same_disk(one: &Path, other: &Path) -> bool {
     matches!((one.metadata(), other.metadata()), (Ok(one), Ok(other)) if one.dev() == other.dev())
 }

@@ -16,7 +16,7 @@ pub(super) fn find(facts: &Facts<'_>) -> Option<Risk> {
         )
     } else {
         format!(
-            "The server was restored to the backup of {at}. Access that ended after the time which the restore has named may work again"
+            "The server was restored to the backup of {at}. Access that was revoked after the time that the restore reported may work again"
         )
     };
     let remedy = "Repeat the removals of people, members, tokens and devices since that time, and replace again the \

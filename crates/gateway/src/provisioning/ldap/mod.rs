@@ -1,7 +1,8 @@
-//! Makes the team follow an LDAP server, and checks passwords there.
+//! Syncs the team with an LDAP server, and checks passwords there. An empty password is always refused.
 //!
-//! A sync reads the whole list, compares it with the store, and writes only the differences. It stops before its first
-//! write if the list is empty, or if it would remove too much. Two syncs at once do no harm.
+//! A sync reads the whole list, compares it with the database, and writes only the differences. It follows nested
+//! groups among the groups that it syncs. It stops before its first write if the list is empty, if it would remove too
+//! much, or if the account cannot read `userAccountControl` in Active Directory. Concurrent syncs do no harm.
 
 mod plan;
 
@@ -118,7 +119,7 @@ impl<'a> Sync<'a> {
         Ok(report)
     }
 
-    /// Adds or renames the group, and tells whether that was needed.
+    /// Adds or renames the group, and returns whether that was needed.
     async fn describe(&self, group: &LdapGroup) -> Result<Option<(GroupEditor<'_>, bool)>, ServiceError> {
         let known = self.known_groups.iter().find(|known| known.origin.id == group.id);
         let stored = match known {

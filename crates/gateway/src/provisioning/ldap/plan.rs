@@ -132,7 +132,7 @@ impl Plan {
                     rebuilt server with new ids, first run `lockstep set ldap --off`";
         let gone = self.gone_groups.len();
         if lists.people.is_empty() {
-            Some("the server lists nobody. Check the base, the filter, and the rights of the account".to_owned())
+            Some("the server lists nobody. Check the base, the filter, and the permissions of the account".to_owned())
         } else if lists.groups.len() > TEAM_GROUPS_MAX {
             Some(format!(
                 "the server lists {} groups, and a team has at most 2,000. Narrow --groups-filter",

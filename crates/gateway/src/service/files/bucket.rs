@@ -62,7 +62,7 @@ pub struct BucketChoice {
     pub trouble: Option<String>,
     /// The chunks that a download, a sweep or a check has missed, by file and number. The job reads them again.
     pub suspects: BTreeSet<(FileId, u32)>,
-    /// No file moves to the bucket, because another one is about to take its place.
+    /// No file moves to the bucket, because another one is about to replace it.
     pub paused_at: Option<Timestamp>,
     /// The locations that have got files, and that no sweep reaches.
     pub former: BTreeSet<String>,
@@ -186,7 +186,8 @@ impl FileBucket {
         Ok(if key.exists() { *self.key.get_or_init(|| key) } else { key })
     }
 
-    /// Checks the hash. Only the hash tells a plain object from an encrypted one, because a file can begin with any bytes.
+    /// Checks the hash. Only the hash distinguishes a plain object from an encrypted one, because a file can begin with
+    /// any bytes.
     pub async fn get(&self, chunk: FileChunk) -> Result<Bytes, BucketError> {
         let bytes = match self.bucket.get(&self.name(chunk), OBJECT_BYTES_MAX).await? {
             Some(object) if !chunk.matches(&object) => self.key().await?.decrypt(chunk, object),
@@ -195,7 +196,7 @@ impl FileBucket {
         bytes.map(Bytes::from).ok_or(BucketError::Damaged(chunk.copy.id))
     }
 
-    /// Like `get`, for a long reader. After a failure, it turns to the bucket that has taken this one's place.
+    /// Like `get`, for a long reader. After a failure, it switches to the bucket that has replaced this one.
     pub async fn get_or_follow(&self, chunk: FileChunk) -> Result<Bytes, BucketError> {
         if let Some(successor) = self.successor.get() {
             return successor.get(chunk).await;

@@ -148,7 +148,7 @@ impl StoredFile {
         }
     }
 
-    /// After a failure, the job that fills the bucket reads the chunk again, and tells the admins.
+    /// After a failure, the job that fills the bucket reads the chunk again, and notifies the admins.
     async fn read_moved(&self, chunk: FileChunk) -> Result<Bytes, ServiceError> {
         let read =
             async { self.bucket.get_or_try_init(|| self.service.present_bucket()).await?.get_or_follow(chunk).await };

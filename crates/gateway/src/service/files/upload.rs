@@ -33,7 +33,7 @@ const TRIES_WITH_LOST_CHUNK: u128 = 20;
 /// Needs an actix thread.
 pub struct Upload {
     transfer: Rc<Transfer>,
-    /// The chunks wait for the turns of this caller.
+    /// The chunks wait in this caller's fair queue.
     caller: Option<Caller>,
     manifest: Manifest,
     /// The bytes that the file has already. Nothing is sent then.
@@ -84,7 +84,7 @@ fn spawn<T: 'static>(
         PanicBoundary::Request
             .around(work)
             .await
-            .unwrap_or(Err(ServiceError::Internal("a bug has ended the transfer of this file")))
+            .unwrap_or(Err(ServiceError::Internal("a bug has aborted the transfer of this file")))
     })
 }
 
@@ -146,7 +146,7 @@ impl Upload {
         while self.in_flight.len() > count
             && let Some(oldest) = self.in_flight.pop_front()
         {
-            oldest.await.map_err(|_| ServiceError::Internal("the transfer of a piece was cancelled"))??;
+            oldest.await.map_err(|_| ServiceError::Internal("the transfer of a chunk was cancelled"))??;
         }
         Ok(())
     }
@@ -164,7 +164,7 @@ impl Upload {
             // A task of its own goes on when the client leaves. Otherwise flushed copies could stay that no limit counts.
             None => {
                 let sealing = spawn(self.transfer.clone().seal(self.manifest.clone(), caller.clone()));
-                Some(sealing.await.map_err(|_| ServiceError::Internal("the seal of a file was cancelled"))??)
+                Some(sealing.await.map_err(|_| ServiceError::Internal("the completion of a file was cancelled"))??)
             }
         };
 

@@ -1,4 +1,4 @@
-//! Names one piece of a job's work, so that the job can find it again. It holds no text of a user.
+//! Names one item of a job's work, so that the job can find it again. It holds no text of a user.
 
 use lockstep_chat::{ChannelName, JobName, Receiver, Timer, UserName};
 use lockstep_protocol::feed::Position;
@@ -46,7 +46,7 @@ impl fmt::Display for Item {
             Self::Timer { user: None, .. } => f.write_str("the end of a streamed message"),
             // Operators read this text, and any channel may have been made private by then.
             Self::Expiry { .. } => f.write_str("the retention of a conversation"),
-            Self::LinkMail { user, .. } => write!(f, "a mail with a link for {user}"),
+            Self::LinkMail { user, .. } => write!(f, "an email with a link for {user}"),
             Self::Post { author, .. } => write!(f, "the keywords or the link preview of a post by {author}"),
             Self::AppEvent { app, event, .. } => write!(f, "the event {event} for the app {app}"),
             Self::Notification { job, receiver, .. } => write!(f, "a {} for {}", job.as_str(), receiver.user),

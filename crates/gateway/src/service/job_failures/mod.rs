@@ -28,7 +28,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The cause for a job that has panicked.
-pub const BUG: &str = "a bug ends it; the log has the place";
+pub const BUG: &str = "a bug makes it fail; the log has the details";
 
 const ITEMS_MAX: usize = 1_000;
 const ITEMS_OF_OWNER_MAX: usize = 20;

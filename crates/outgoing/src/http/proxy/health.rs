@@ -1,6 +1,15 @@
-//! Tells the proxy's own failures from a blocked link, and from a server that is down.
+//! Distinguishes a failure of the proxy itself from a blocked link, and from a server that is down.
 //!
-//! A status cannot tell them apart. So after a failure, the check repeats tunnels that have worked, and sends nothing.
+//! Each gateway checks the proxy about every 30 s, and every 5 s after a failure. A proxy that does not respond within
+//! 8 s counts as failed, which is a problem of the job `proxy`.
+//!
+//! An HTTP status does not show whose failure it is. After a tunnel fails, the check therefore opens tunnels to the
+//! last three targets that worked, and then to the failed one, without sending anything. If one of them opens, the
+//! proxy works. Until two targets have worked since the gateway started, a failure is reported only after five in a
+//! row.
+//!
+//! If the proxy refuses a single server, the error of that push, backup or sign-in says so. With `http://`, such a
+//! refusal looks like a response from the server.
 
 use super::Proxy;
 use std::sync::{MutexGuard, PoisonError};
@@ -64,6 +73,6 @@ impl Proxy {
                 return Ok(());
             }
         }
-        Err(format!("{self} refuses every tunnel; check its log, its rules, and its way out"))
+        Err(format!("{self} refuses every tunnel; check its log, its rules, and its internet access"))
     }
 }

@@ -12,7 +12,7 @@ const FORBIDDEN: &str = "HTTP/1.1 403 No\r\n\r\n";
 /// For `chat:s@same`.
 const CREDENTIALS: &str = "Basic Y2hhdDpzQHNhbWU=";
 
-/// Gives one answer to each connection, and reports the heads of the requests.
+/// Gives one response to each connection, and reports the heads of the requests.
 async fn mock(answers: &[&str]) -> (Proxy, Receiver<String>) {
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
     let url = format!("chat:s%40same@{}", listener.local_addr().expect("an address"));
@@ -110,8 +110,8 @@ async fn a_check_blames_the_proxy_only_for_its_own_failures() {
     for (answer, words) in [
         ("HTTP/1.1 503 Unknown host\r\n\r\n", None),
         ("HTTP/1.1 100 Wait\n\nHTTP/1.0 401 No\n\n", Some("the password")),
-        ("SSH-2.0\r\n", Some("no HTTP answer")),
-        (endless.as_str(), Some("no HTTP answer")),
+        ("SSH-2.0\r\n", Some("no HTTP response")),
+        (endless.as_str(), Some("no HTTP response")),
     ] {
         let found = mock(&[answer]).await.0.check().await;
         match words {

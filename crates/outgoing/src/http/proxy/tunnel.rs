@@ -34,7 +34,7 @@ impl Proxy {
 
         let mut stream = self.connect(is_background).await?;
         let answer = timeout(TIMEOUT, exchange(&mut stream, &head)).await;
-        let silent = || format!("{self} gives no HTTP answer for {target}; check its log, and outgoing.proxy");
+        let silent = || format!("{self} sent no HTTP response for {target}; check its log, and outgoing.proxy");
         let status = answer.ok().flatten().ok_or_else(|| io::Error::other(silent()))?;
 
         // Tinyproxy answers a wrong password with 401.

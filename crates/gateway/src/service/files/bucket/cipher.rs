@@ -5,6 +5,10 @@
 //!
 //! The salt has 32 bytes. Keyed BLAKE3 derives the object's key from the team's key and the first 33 bytes of the
 //! object. An object whose hash equals that of its chunk is not encrypted.
+//!
+//! The key never changes. Data directories and backups contain it, so the operator need not keep it, and anybody who
+//! has one of them can read a leftover object. The provider sees the size and time of each file. Object names contain a
+//! digest, so the provider can recognize a file that it already knows.
 
 use crate::error::ServiceError;
 use crate::service::ClientService;
