@@ -32,8 +32,8 @@ impl Export {
 
     /// The timeline keeps its order, also if a new primary's clock is behind.
     fn add_happening(&mut self, at: Timestamp, what: &Happening) {
-        let place = self.entries.last().map_or(at, |(last, _)| at.max(*last));
-        self.entries.push((place, paragraph(at, &sentence(what))));
+        let sort_key = self.entries.last().map_or(at, |(last, _)| at.max(*last));
+        self.entries.push((sort_key, paragraph(at, &sentence(what))));
     }
 
     pub(crate) fn add_reply(&mut self, reply: MessageRef<'_>, notes: &[Note]) {

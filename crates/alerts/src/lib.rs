@@ -1,5 +1,9 @@
 //! On call, outside the store: the formats of sources, the endpoints, the rings and the jobs.
 //!
+//! A source of the kind `problems` opens an alert for `no_quorum`, `down`, `slow`, `disk`, `files`, `bucket` and `dns`,
+//! about 10 s after the admins are notified. If the alert is resolved while the problem lasts, it can ring again after
+//! a restart or a failover.
+//!
 //! Not here: the records and their rules (`lockstep_chat`), and the shifts of a schedule (`crate::shifts`).
 //!
 //! | module | job |

@@ -14,7 +14,8 @@ const NAMES_MAX: usize = 10;
 pub fn all(stored: &Stored, now: Timestamp) -> Vec<Problem> {
     let mut all = Vec::from_iter(stored.on_call.iter().flat_map(|view| of_team(view, now)));
     if stored.unanswered > 0 {
-        let cause = format!("alerts whose escalation policy has ended without an answer: {}", stored.unanswered);
+        let cause =
+            format!("alerts whose escalation policy has ended without an acknowledgement: {}", stored.unanswered);
         let remedy = "Reach the on-call team in another way. Each alert must be acknowledged or resolved";
         all.push(Problem::new(Kind::Unanswered, "", cause, remedy));
     }
@@ -68,7 +69,7 @@ fn of_team(view: &TeamView, now: Timestamp) -> Vec<Problem> {
     }
 
     if let Some(source) = view.sources.iter().find(|source| has_never_begun(source, now)) {
-        let remedy = "Let its job call its address, or remove it. It watches nothing before its first ping";
+        let remedy = "Let its job request its URL, or remove it. It watches nothing before its first ping";
         add("heartbeat", &format!("has a heartbeat that has never got a ping: {}", source.name), remedy);
     }
 

@@ -159,7 +159,7 @@ impl<'a> Request<'a> {
         Ok(true)
     }
 
-    /// The revision for the answer to `initialize`.
+    /// The revision for the response to `initialize`.
     pub fn agreed_revision(&self) -> &'static str {
         let offered = self.params.as_ref().and_then(|params| params.offered.as_deref());
         EARLIER.into_iter().find(|revision| Some(*revision) == offered).unwrap_or(EARLIER[0])

@@ -1,4 +1,4 @@
-//! `GET /rtm/{ticket}`: the web socket of Slack's Real Time Messaging and of Slack's Socket Mode.
+//! `GET /rtm/{ticket}`: the WebSocket of Slack's Real Time Messaging and of Slack's Socket Mode.
 //!
 //! Python's client does not reassemble frames, so each event is one frame. That client also disconnects unless a pong
 //! echoes the payload of its ping. A client that reconnects gets no missed events. It reads the history after its last
@@ -114,7 +114,7 @@ fn caller_of(api: &ClientApi, ticket: &str) -> Result<(UserName, Caller<'static>
     Ok((me, caller, kind))
 }
 
-/// The id of a client's message, which the answer repeats. Clients count their messages with it.
+/// The id of a client's message, which the response repeats. Clients count their messages with it.
 #[derive(Deserialize)]
 struct Numbered<'a> {
     #[serde(borrow)]

@@ -53,10 +53,10 @@ fn rings(kind: Kind) -> bool {
     }
 }
 
-/// A problem stays told for a while after it is mended. So only one of a `present` kind rings.
-fn plan<'a>(told: &Reported<'a>, present: &[Kind], reported: &BTreeSet<String>, mut open: Open) -> Plan<'a> {
+/// A problem stays reported for a while after it is fixed, so only one of a `present` kind rings.
+fn plan<'a>(problems: &Reported<'a>, present: &[Kind], reported: &BTreeSet<String>, mut open: Open) -> Plan<'a> {
     let mut plan = Plan::default();
-    for (&id, &cause) in told {
+    for (&id, &cause) in problems {
         let is_open = open.remove(blake3::hash(id.as_bytes()).as_bytes()).is_some();
         if is_open || reported.contains(id) {
             plan.reported.insert(id.to_owned());
@@ -95,16 +95,16 @@ async fn open_alerts(intake: &Intake<'_>) -> Result<Open, ServiceError> {
 /// Returns the new value of `reported`.
 async fn mirror(
     intake: Intake<'_>,
-    told: &Reported<'_>,
+    problems: &Reported<'_>,
     reported: Option<BTreeSet<String>>,
 ) -> Result<BTreeSet<String>, ApiError> {
     let reported = match reported {
-        Some(reported) if reported.iter().map(String::as_str).eq(told.keys().copied()) => return Ok(reported),
+        Some(reported) if reported.iter().map(String::as_str).eq(problems.keys().copied()) => return Ok(reported),
         other => other.unwrap_or_default(),
     };
 
     let present = intake.api.watched.findings().problems.clone();
-    let plan = plan(told, &present, &reported, open_alerts(&intake).await?);
+    let plan = plan(problems, &present, &reported, open_alerts(&intake).await?);
 
     for (id, cause) in plan.fire {
         let title = format!("Lockstep: {}", cause.split(". ").next().unwrap_or(cause));
@@ -147,7 +147,7 @@ impl Job for WatchJob {
         }
 
         let findings = api.service.read_findings().await?;
-        let told = Reported::from_iter(findings.reported_problems());
+        let problems = Reported::from_iter(findings.reported_problems());
 
         // After a missed round, another gateway may have done this job, and a problem may have ended and returned.
         let mut before = std::mem::take(&mut self.reported);
@@ -158,7 +158,7 @@ impl Job for WatchJob {
         let mut result = Ok(());
         for (source, team) in sources {
             let id = source.id;
-            match mirror(Intake { api, source, team }, &told, before.remove(&id)).await {
+            match mirror(Intake { api, source, team }, &problems, before.remove(&id)).await {
                 Ok(reported) => drop(self.reported.insert(id, reported)),
                 Err(error) => result = Err(super::job_error(error)),
             }
@@ -174,22 +174,23 @@ mod tests {
 
     #[test]
     fn a_chore_rings_nobody() {
-        let told = Reported::from(["disk full", "no_backup", "unanswered", "upgrade"].map(|id| (id, "cause")));
+        let problems = Reported::from(["disk full", "no_backup", "unanswered", "upgrade"].map(|id| (id, "cause")));
         let present = [Kind::Disk, Kind::NoBackup, Kind::Unanswered, Kind::Upgrade];
 
-        let plan = plan(&told, &present, &BTreeSet::new(), Open::new());
+        let plan = plan(&problems, &present, &BTreeSet::new(), Open::new());
         assert_eq!(plan.fire, Reported::from([("disk full", "cause")]));
-        assert_eq!(plan.reported.len(), told.len());
+        assert_eq!(plan.reported.len(), problems.len());
     }
 
     #[test]
     fn a_problem_rings_once_and_resolves_at_its_end() {
-        let told = Reported::from(["down new", "down open", "down resolved", "disk mended"].map(|id| (id, "cause")));
+        let problems =
+            Reported::from(["down new", "down open", "down resolved", "disk mended"].map(|id| (id, "cause")));
         let alert = |key: &str, id| (*blake3::hash(key.as_bytes()).as_bytes(), AlertId(Timestamp(id)));
         let open = Open::from([alert("down open", 1), alert("down ended", 2)]);
         let reported = BTreeSet::from(["down resolved", "down ended"].map(str::to_owned));
 
-        let plan = plan(&told, &[Kind::Down], &reported, open);
+        let plan = plan(&problems, &[Kind::Down], &reported, open);
         assert_eq!(plan.fire, Reported::from([("down new", "cause")]));
         assert_eq!(plan.resolve, [AlertId(Timestamp(2))]);
         assert_eq!(Vec::from_iter(plan.reported), ["down new", "down open", "down resolved"]);

@@ -30,7 +30,7 @@ pub(super) struct Listener {
     api: web::Data<ClientApi>,
     user: UserName,
     topics: Vec<Topic>,
-    /// The next read must include this entry. Earlier events are no news.
+    /// The next read must include this entry. Earlier events are already known.
     entry: Index,
     may_read_at: Instant,
     keepalive_at: Instant,
@@ -131,15 +131,15 @@ impl Listener {
         let due_at = paced.fold(self.keepalive_at, Instant::min);
         sleep_until(self.may_read_at.min(due_at).into()).await;
 
-        let mut has_news = false;
-        while !has_news && Instant::now() < due_at {
+        let mut has_update = false;
+        while !has_update && Instant::now() < due_at {
             let mut items = Vec::new();
             let _ = timeout_at(due_at.into(), events.next(&mut items)).await; // The loop checks the time.
             for item in &items {
-                has_news |= self.hear(item)?;
+                has_update |= self.hear(item)?;
             }
             // A new password ends the topics, but no stream gets its event. An item comes at least each 4 s.
-            has_news |= self.advance(events.allowed_at());
+            has_update |= self.advance(events.allowed_at());
         }
 
         let mut messages = self.read("").await?;
@@ -176,15 +176,15 @@ impl Listener {
 
     /// Returns whether the last read was before this entry.
     fn advance(&mut self, changed_at: Index) -> bool {
-        let is_news = changed_at > self.entry;
+        let is_new = changed_at > self.entry;
         self.entry = self.entry.max(changed_at);
-        is_news
+        is_new
     }
 }
 
 /// A ring does not wait for this write.
-fn note_later(api: &web::Data<ClientApi>, user: &UserName, device: RingDeviceId, news: DeviceUpdate) {
+fn note_later(api: &web::Data<ClientApi>, user: &UserName, device: RingDeviceId, update: DeviceUpdate) {
     let shared = api.clone();
     let owner = user.clone();
-    api.spawn_for(ClientKey::User(user.clone()), async move { note(&shared, &owner, device, news).await });
+    api.spawn_for(ClientKey::User(user.clone()), async move { note(&shared, &owner, device, update).await });
 }

@@ -1,4 +1,7 @@
-//! The subscribe calls of ntfy, so that its Android app rings without Google and without the internet.
+//! The subscription endpoints of ntfy, so that its Android app rings without Google and without the internet.
+//!
+//! The gateway serves `/TOPIC/json` (also with `poll=1`), `/TOPIC/ws` and `/TOPIC/auth`, but no server-sent events and
+//! no publishing. One request may name 50 topics of 8 people.
 //!
 //! A topic is the secret of one device. It only receives, and no log or error repeats it. The app puts all its topics
 //! into one request, so a dead topic does not fail the others.

@@ -87,7 +87,7 @@ impl Lane {
         self.target.way == RingWay::Pushover && situation.has_lost(self.target)
     }
 
-    /// A mail cannot be stopped, so its stops are done at once.
+    /// An email cannot be stopped, so its stops are done at once.
     pub(super) fn next_move(&self, situation: &Situation) -> Option<Move> {
         let silence = Rings::default();
         let rings = if self.is_winding_down(situation) { &silence } else { &situation.rings };

@@ -30,7 +30,7 @@ pub(crate) fn message(url: &str, topic: &str, ring: &AlertRing, words: &Words) -
     })
 }
 
-/// The server and the topic of an address, if that server is one of `servers`.
+/// The server and the topic of a URL, if that server is one of `servers`.
 pub(crate) fn allowed_topic<'a>(address: &'a str, servers: &[String]) -> Option<(&'a str, &'a str)> {
     let (server, topic) = address.rsplit_once('/')?;
     let is_topic = (1..=TOPIC_BYTES_MAX).contains(&topic.len())

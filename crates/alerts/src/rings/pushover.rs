@@ -29,7 +29,7 @@ pub(super) enum Receipt {
 pub(super) struct Pushover<'a> {
     pub client: &'a Client,
     pub settings: &'a OnCallSettings,
-    /// The messages that are left, and the month's limit, from the last answer that has told them.
+    /// The messages that are left, and the month's limit, from the last answer that reported them.
     pub allowance: &'a Cell<Option<(u64, u64)>>,
 }
 

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 /// The most test messages for each person and day.
 const TESTS_MAX: u32 = 20;
-/// Below this part of the quota, tests stop, and the admins are told.
+/// Below this part of the quota, tests stop, and the admins are notified.
 const LOW_PERCENT: u64 = 20;
 
 #[derive(Default)]

@@ -14,7 +14,7 @@ use lockstep_gateway::headers;
 use lockstep_gateway::state::ClientApi;
 use lockstep_protocol::ids::Index;
 
-/// One device of a person, or else the mail or the webhook.
+/// One device of a person, or else email or the webhook.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Target {
     pub way: RingWay,

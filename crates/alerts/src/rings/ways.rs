@@ -74,7 +74,7 @@ impl<'a> Ways<'a> {
         all
     }
 
-    /// Waits for one of Pushover's 2 connections, the mail's 4, or the webhook's 8.
+    /// Waits for one of Pushover's 2 connections, the mail server's 4, or the webhook's 8.
     pub(super) async fn permits(&self, way: RingWay, is_background: bool) -> [Option<OwnedSemaphorePermit>; 2] {
         let weight = match way {
             RingWay::Pushover => 4,
@@ -190,7 +190,7 @@ impl<'a> Ways<'a> {
         Ok(())
     }
 
-    /// The link opens a page first, because scanners of mails follow links.
+    /// The link opens a page first, because scanners of emails follow links.
     async fn mail(&self, Delivery { situation, language, ring, words, .. }: Delivery<'_>) -> Result<(), OutgoingError> {
         let api = self.lease.api;
         let mailer = api.outgoing.mailer.borrow().clone();

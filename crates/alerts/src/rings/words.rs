@@ -25,7 +25,7 @@ pub(crate) struct Words {
     pub text: String,
     /// The alerts that ring for the person.
     pub count: usize,
-    /// The alert's place on the page, which needs a sign-in.
+    /// The alert's path in the web app, which needs a sign-in.
     pub path: String,
     /// The screen with the buttons, which needs none.
     pub ring_path: String,

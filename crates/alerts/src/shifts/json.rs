@@ -32,13 +32,14 @@ pub struct OnCallTeamJson {
     pub channel: String,
     /// Whether the caller is a member or an admin.
     pub may_edit: bool,
-    /// The people whom a step for everybody rings.
+    /// The people whom a step foreverybody rings.
     pub members: Vec<String>,
     pub rotation: RotationJson,
     /// A later one wins over an earlier one.
     pub overrides: Vec<OverrideJson>,
     pub policy: PolicyJson,
-    /// The seconds after which an acknowledged alert rings again. Without it, only news ends an acknowledgement.
+    /// The seconds after which an acknowledged alert rings again. Without it, only a new firing ends an
+    /// acknowledgement.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub acknowledged_s: Option<u32>,
     /// The person who is on call now.
@@ -85,7 +86,7 @@ impl OnCallTeamJson {
 pub struct ShiftJson {
     pub from: Instant,
     pub until: Instant,
-    /// Left out if nobody is on call.
+    /// Absent if nobody is on call.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub user: Option<String>,
     #[serde(rename = "override", skip_serializing_if = "Option::is_none")]
@@ -111,11 +112,12 @@ impl From<&Shift> for ShiftJson {
 #[serde(deny_unknown_fields)]
 #[schema(as = Rotation)]
 pub struct RotationJson {
-    /// Up to 50 handles, in the order of their turns.
+    /// Up to 50 usernames, in the order of their shifts.
     people: Vec<String>,
     /// `day` or `week`.
     every: String,
-    /// A day on which the first person begins, such as `2027-03-08`. The rotation also runs before it.
+    /// A day on which the first person begins, such as `2027-03-08`. The rotation also runs before it. Shifts are
+    /// counted from this day, so move it when you change `people`, or the current shift can pass to another person.
     starts_on: String,
     /// The local time of the handover, such as `09:00`.
     at: String,
@@ -208,7 +210,7 @@ struct EscalationStep {
     after_s: u32,
     /// `on_call`, `everybody`, `user`, `next` for the next person of the rotation, or `team`.
     target: String,
-    /// The handle for the target `user`.
+    /// The username for the target `user`.
     #[serde(skip_serializing_if = "Option::is_none")]
     user: Option<String>,
     /// For the target `team`: the key or the handle of the team whose person on call is rung.

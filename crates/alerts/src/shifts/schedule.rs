@@ -62,11 +62,11 @@ impl<'a> Handovers<'a> {
         (in_utc - 2..=in_utc + 1).rev().find(|day| self.on(*day) <= at).unwrap_or(in_utc - 3)
     }
 
-    /// The first day of the turn, and its person.
+    /// The first day of the shift, and its person.
     fn turn_at(&self, at: Timestamp) -> (i64, Option<UserName>) {
         let Rotation { people, first_day, .. } = self.rotation;
         let turn = (self.day_at(at) - i64::from(*first_day)).div_euclid(self.turn_days());
-        let user = turn.checked_rem_euclid(people.len() as i64).and_then(|place| people.get(place as usize));
+        let user = turn.checked_rem_euclid(people.len() as i64).and_then(|index| people.get(index as usize));
         (i64::from(*first_day) + turn * self.turn_days(), user.cloned())
     }
 
@@ -75,14 +75,14 @@ impl<'a> Handovers<'a> {
     }
 
     fn shift_at(&self, overrides: &[ShiftOverride], at: Timestamp) -> Shift {
-        let Some(place) = overrides.iter().rposition(|one| (one.from..one.until).contains(&at)) else {
+        let Some(index) = overrides.iter().rposition(|one| (one.from..one.until).contains(&at)) else {
             let (day, user) = self.turn_at(at);
             let span = uncovered(self.on(day)..self.on(day + self.turn_days()), overrides, at);
             return Shift { from: span.start, until: span.end, user, by_override: None, instead_of: None };
         };
 
-        let winner = &overrides[place];
-        let span = uncovered(winner.from..winner.until, &overrides[place + 1..], at);
+        let winner = &overrides[index];
+        let span = uncovered(winner.from..winner.until, &overrides[index + 1..], at);
         Shift {
             from: span.start,
             until: span.end,
@@ -135,7 +135,7 @@ pub fn duty(team: &OnCallTeam, now: Timestamp) -> Duty {
     Duty { now, revision: team.revision, on_call: shift_at(team, now).user, ..Duty::default() }
 }
 
-/// The first person of the rotation's later turns who is not on call now.
+/// The first person of the rotation's later shifts who is not on call now.
 pub fn next_person(team: &OnCallTeam, now: Timestamp) -> Option<UserName> {
     let handovers = Handovers::of(&team.rotation);
     let on_call = handovers.shift_at(&team.overrides, now).user;
@@ -146,7 +146,7 @@ pub fn next_person(team: &OnCallTeam, now: Timestamp) -> Option<UserName> {
     turns.find_map(|turn| person_of(turn).filter(|user| Some(user) != on_call.as_ref()))
 }
 
-/// Weekly on Monday at 09:00, and still without people. Its first turn is the present one.
+/// Weekly on Monday at 09:00, and still without people. Its first shift is the present one.
 pub fn default_rotation(zone: Label, now: Timestamp) -> Rotation {
     let rotation = Rotation { people: Vec::new(), zone, first_day: FIRST_MONDAY, minute: 9 * 60, days: 7 };
     let (monday, _) = Handovers::of(&rotation).turn_at(now);

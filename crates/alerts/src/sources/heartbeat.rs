@@ -1,6 +1,9 @@
 //! A heartbeat is a source whose silence opens an alert. Each request moves its timer, whatever its body says.
 //!
-//! Not here: the timer's end (`jobs::steps`).
+//! If the first ping does not come within an interval, the admins are notified. An alert that is resolved by hand fires
+//! again after a further interval.
+//!
+//! Not here: the timer's expiry (`jobs::steps`).
 
 use super::intake::Intake;
 use super::notice::Notice;
@@ -27,7 +30,7 @@ pub(super) fn routes() -> Vec<Route> {
     vec![route("heartbeat", Method::GET, "/heartbeats/{secret}", PING), post]
 }
 
-/// Many jobs post their output, and fail if the answer comes before its end. No part of it stays in memory.
+/// Many jobs post their output, and fail if the response comes before its end. No part of it stays in memory.
 pub(super) async fn skip_body(api: &ClientApi, payload: web::Payload) {
     let mut parts = Parts::new(payload, SKIPPED_PART_BYTES, &api.limits);
     for _ in 0..SKIPPED_PARTS_MAX {
@@ -52,7 +55,7 @@ pub(super) async fn ping_by_name(other: Intake<'_>, name: &str) -> Result<(), Ap
     let mut sources = views.into_iter().flat_map(|view| view.sources);
     let found = sources.find(|source| source.format == SourceFormat::Heartbeat && source.name.as_str() == name);
     let Some(source) = found else {
-        let reason = "the on-call team has no heartbeat with the name in the address; add one with exactly that name";
+        let reason = "the on-call team has no heartbeat with the name in the URL; add one with exactly that name";
         return Err(other.noted(Invalid::new("name", reason).into()).await);
     };
 

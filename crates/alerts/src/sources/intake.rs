@@ -75,7 +75,7 @@ impl<'a> Intake<'a> {
         }
 
         let kind = format_name(intake.source.format);
-        let reason = format!("this source is of the kind `{kind}`; send to its own address, or add another source");
+        let reason = format!("this source is of the kind `{kind}`; send to its own URL, or add another source");
         Err(intake.noted(ApiError::Malformed(reason)).await)
     }
 

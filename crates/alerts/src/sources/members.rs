@@ -11,9 +11,9 @@ use std::cmp::Reverse;
 const LISTED_MAX: usize = 5;
 /// The labels that say where something is wrong, the most exact first.
 const PLACES: [&str; 7] = ["pod", "instance", "host", "hostname", "node", "device", "mountpoint"];
-/// A card that cannot keep all labels keeps these, after the places.
+/// A card that cannot keep all labels keeps these, after those that name a location.
 const DISTINCTIVE: [&str; 6] = ["reason", "container", "namespace", "cluster", "service", "job"];
-/// These tell nothing of a place.
+/// These labels name no location.
 const GENERAL: [&str; 6] = ["alertname", "severity", "grafana_folder", "rulename", "ref_id", "datasource_uid"];
 
 pub(super) struct Listing<'a> {
@@ -89,11 +89,11 @@ impl<'a> Listing<'a> {
         urls.into_iter().find_map(|url| pair("Runbook", url))
     }
 
-    /// Its place, and the labels that tell it from the others. Empty if it has no labels.
+    /// Its location, and the labels that distinguish it from the others. Empty if it has no labels.
     fn name_of(&self, alert: &Value) -> String {
         let mut labels = labels_of(alert);
         sort_labels(&mut labels);
-        let has_place = labels.iter().any(|(name, _)| PLACES.contains(&name.as_str()));
+        let has_location = labels.iter().any(|(name, _)| PLACES.contains(&name.as_str()));
         let is_alone = self.firing.len() + self.resolved.len() == 1;
 
         let mut parts = Vec::new();
@@ -101,7 +101,7 @@ impl<'a> Listing<'a> {
             let is_own = !self.common.contains(label);
             if PLACES.contains(&name.as_str()) || (is_own && name == "alertname") {
                 parts.push(value.clone());
-            } else if !GENERAL.contains(&name.as_str()) && (is_own || (is_alone && !has_place)) {
+            } else if !GENERAL.contains(&name.as_str()) && (is_own || (is_alone && !has_location)) {
                 parts.push(format!("{name}={value}"));
             }
         }

@@ -1,6 +1,11 @@
-//! Takes alerts from monitoring tools, in the formats that they already send. A sender gets its answer after the commit.
+//! Takes alerts from monitoring tools, in the formats that they already send. A sender gets its response after the
+//! commit.
 //!
 //! Each format turns a body into a [`notice::Notice`], without I/O. `intake` finds the source, and stores the notice.
+//!
+//! An unknown secret gets 404, or 400 in PagerDuty's format and 401 in Opsgenie's. Signatures are not checked. Without
+//! `dedup_key` or `alias`, each request opens an alert. An unknown severity counts as high. A source's last error
+//! cannot show an unknown secret, or an oversized body for PagerDuty or Opsgenie.
 //!
 //! Not here: adding and changing sources (`v1::on_call`).
 

@@ -1,4 +1,4 @@
-//! The news of a source in a neutral form, and the reading of JSON that all formats share.
+//! An update from a source in a neutral form, and the reading of JSON that all formats share.
 //!
 //! In doubt, ring: a long field is cut, and an optional field of a wrong type counts as absent.
 

@@ -1,7 +1,7 @@
 //! Opsgenie's alert API, as far as monitoring tools use it.
 //!
-//! Opsgenie works after its answer, and clients poll for the result. Here a request's id holds that result, so nothing is
-//! stored for it.
+//! Opsgenie works after its response, and clients poll for the result. Here a request's id holds that result, so
+//! nothing is stored for it.
 //!
 //! Source: opsgenie/opsgenie-oas, and the Python client `opsgenie-sdk`.
 

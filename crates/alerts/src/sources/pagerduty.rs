@@ -1,5 +1,8 @@
 //! PagerDuty's Events API v2. The secret is in the body, so invalid JSON cannot be reported as an error of its source.
 //!
+//! Members are read from Alertmanager's default details. Before Alertmanager 0.30 these have no start times, so a
+//! host's next failure rings only after its resolve. The Python client `pagerduty` needs HTTPS.
+//!
 //! Source: PagerDuty/api-schema, and the Python client `pagerduty`.
 
 use super::intake::{Intake, read_json, short_key};
@@ -26,7 +29,7 @@ pub(super) fn routes() -> Vec<Route> {
     ]
 }
 
-/// The Python client needs `dedup_key` in each answer.
+/// The Python client needs `dedup_key` in each response.
 fn answer(key: Result<String, ApiError>) -> HttpResponse {
     key.map_or_else(refuse, |key| {
         HttpResponse::Accepted().json(json!({ "status": "success", "message": "Event processed", "dedup_key": key }))

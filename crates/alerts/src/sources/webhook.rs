@@ -1,5 +1,12 @@
 //! The webhook of Alertmanager and Grafana. One request describes one group, which is one alert here.
 //!
+//! The title is the common annotation `summary`, or else `alertname`. The text has the common `description` and the
+//! newest 5 members. The links are `runbook_url`, the graph, the dashboard, and the silence or Alertmanager. Grafana
+//! 7's older body works too. An oversized body is refused, and opens one alert that says "too large to read".
+//!
+//! A firing within a minute after the other Alertmanager of a pair has resolved the alert waits up to 6 minutes for a
+//! further resolve. If Prometheus and then Alertmanager restart, acknowledged alerts ring once more.
+//!
 //! Source: the packages `notify/webhook` of prometheus/alertmanager, and `receivers/webhook` of grafana/alerting.
 
 use super::intake::{Intake, read_json};

@@ -2,6 +2,15 @@
 //!
 //! A resource is JSON. `schema` gives it one spelling, `patch` changes it, and `users` and `groups` store it.
 //! An attribute that the schema lacks is ignored, because directories send many.
+//!
+//! `active: false` suspends the person even if the rest of the request is refused. People who share an `externalId` get
+//! separate accounts, and of several people with one email address, the first gets the existing account. After a
+//! `DELETE`, a `POST` with the same email address waits for an admin during the week of suspension, and afterwards
+//! creates a new account.
+//!
+//! A filter on anything but `userName` or `externalId` reads all people. One request can name at most 5,000 members of
+//! a group. The response to a `PATCH` of a group lists all its members, so `?excludedAttributes=members` makes it much
+//! faster for a large group.
 
 mod filter;
 mod groups;
@@ -118,13 +127,13 @@ impl From<ServiceError> for Error {
 /// One request of the directory.
 struct Scim<'a> {
     service: &'a ClientService,
-    /// The address of `PATH`.
+    /// The URL of `PATH`.
     base: String,
     query: Query,
     body: Value,
 }
 
-/// The resources of one kind. Each answer is the whole resource.
+/// The resources of one kind. Each response is the whole resource.
 trait Resources {
     const KIND: Kind;
 
@@ -223,7 +232,7 @@ impl Scim<'_> {
             ("PUT", Some(id)) => (StatusCode::OK, R::change(self, id, replacement).await?),
             ("PATCH", Some(id)) => (StatusCode::OK, R::change(self, id, patched).await?),
             ("DELETE", Some(id)) => return R::delete(self, id).await.map(|()| (StatusCode::NO_CONTENT, Value::Null)),
-            _ => return Err(Error::new(StatusCode::METHOD_NOT_ALLOWED, "this address does not take this method")),
+            _ => return Err(Error::new(StatusCode::METHOD_NOT_ALLOWED, "this URL does not accept this method")),
         };
         Ok((status, R::complete(self, resource).await?))
     }

@@ -1,4 +1,4 @@
-//! Stores a user of SCIM as a listing. Its id is the account's handle, which never changes.
+//! Stores a user of SCIM as a listing. Its id is the account's username, which never changes.
 //!
 //! Users may share an `externalId`, because Entra sends a nickname by default. The id of a listing is unique, and
 //! begins with the `externalId`.

@@ -27,7 +27,21 @@ pub struct EntryJson<'a> {
     pub at: Instant,
     /// `operator` for commands and gateways.
     pub by: &'a str,
-    /// Such as `user_added`.
+    /// One of `cluster_closed`, `user_added`, `user_disabled`, `link_created`, `join_link_created`, `join_link_ended`,
+    /// `password_set`, `admin_made`, `admin_ended`, `app_added`, `app_changed`, `app_removed`, `guest_set`,
+    /// `app_limited`, `access_widened`, `user_enabled`, `user_suspended`, `token_suspended`, `access_brought_back`,
+    /// `person_confirmed`, `person_not_confirmed`, `group_added`, `group_changed`, `group_removed`, `signed_in`,
+    /// `token_created`, `token_revoked`, `sign_in_paused`, `webhook_secret_set`, `webhook_secret_removed`,
+    /// `file_removed`, `message_deleted`, `channel_made_private`, `channel_deleted`, `channel_restored`,
+    /// `channel_erased`, `thread_moved`, `member_admitted`, `retention_set`, `setting_changed`, `process_removed`,
+    /// `risk_accepted`, `risk_reopened`, `join_code_created`, `join_code_used`, `join_codes_ended`, `backup_started`,
+    /// `backup_restored`, `erase_started`, `import_started`, `import_undo_started`, `export_started`,
+    /// `private_export_started`, `user_export_started`, `user_erase_started`, `sso_set`, `sso_removed`, `passwords_on`,
+    /// `passwords_for_admins`, `passwords_off`, `second_factor_required`, `second_factor_optional`, `sso_connected`,
+    /// `sso_paused`, `sso_resumed`, `second_factor_added`, `second_factor_removed`, `second_factor_paused`,
+    /// `recovery_code_used`, `recovery_codes_renewed`, `stolen_account_reset`, `passkey_added`, `passkey_removed`,
+    /// `passkeys_reset`, `passkey_used`, `passkey_used_in_outage`, `sso_passkeys_on` and `sso_passkeys_off`. A gateway
+    /// records at most one `sign_in_paused` in 10 s.
     pub r#type: &'a str,
     /// The user or the group that the entry is about.
     pub user: Option<&'a str>,
@@ -39,19 +53,24 @@ pub struct EntryJson<'a> {
 #[derive(Default, Serialize, ToSchema)]
 #[schema(as = AuditDetails)]
 pub struct DetailsJson<'a> {
+    /// The token's id, for `signed_in`, `token_created`, `token_revoked`, `webhook_secret_set` and
+    /// `webhook_secret_removed`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub token: Option<Id>,
-    /// The name of a new token, of a changed setting, of a source of alerts, or of a removed process.
+    /// The name of a new token, a changed setting, a source of alerts or a removed process, or the id of a risk.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<&'a str>,
+    /// For a new webhook, `member_admitted`, `retention_set` and the `channel_` types. For `thread_moved`, the channel
+    /// that a thread with other people's messages has left.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub channel: Option<&'a str>,
+    /// For `file_removed` and `message_deleted`: the message that an admin changed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub message: Option<Id>,
-    /// The client's IP address.
+    /// The client's IP address, for `signed_in`, `sign_in_paused` and `join_code_used`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub address: Option<&'a str>,
-    /// Null means for ever.
+    /// Null means forever.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<u64>)]
     pub retention_days: Option<Option<u64>>,
@@ -178,8 +197,11 @@ impl Value for Moment {
 
 parameters! {
     /// Lists the audit log, the newest entry first.
+    ///
+    /// Entries are kept for a year, and the latest 100,000 are always kept. A collector should remember the last
+    /// `number`, because `at` can follow a wrong clock.
     pub(super) struct ListAudit {
-        /// The most entries on the page.
+        /// The maximum number of entries on the page.
         limit: Limit,
         /// The `next` of the previous page.
         cursor: Cursor,

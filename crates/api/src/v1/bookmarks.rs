@@ -63,7 +63,8 @@ impl Endpoint for List {
 }
 
 parameters! {
-    /// Adds one of at most 30 bookmarks. Everybody who may post there changes them, except for guests.
+    /// Adds a bookmark to a conversation, which can have 30. Everybody who may post there can change its bookmarks,
+    /// except for guests. The server never fetches the URL. Assistants have no access to bookmarks.
     pub(super) struct Add {
         /// The channel's name.
         channel: ChannelName,
@@ -99,7 +100,7 @@ impl Endpoint for Add {
 }
 
 parameters! {
-    /// Changes the title or the address of a bookmark.
+    /// Changes the title or the URL of a bookmark.
     pub(super) struct Edit {
         /// The channel's name.
         channel: ChannelName,

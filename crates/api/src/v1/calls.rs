@@ -31,6 +31,18 @@ parameters! {
     pub(super) struct List {}
 
     /// Joins the conversation's call, and starts one if there is none.
+    ///
+    /// It needs a token or a session. If the response has `ice_servers`, pass them to `setConfiguration` before you set
+    /// both descriptions, because a browser gathers its candidates at `setLocalDescription`.
+    ///
+    /// Each voice shares its `msid` with one of the first four cameras, so that a browser synchronises them. A camera
+    /// follows its voice to another slot, so `cameras` can have gaps, or briefly name a user twice. The server sends
+    /// nothing before the client's first state, and forwards only the media that the state sets to true. `paused` is
+    /// set after 3 s. Without `hang_up`, a call waits 30 s for its last person.
+    ///
+    /// During shutdown, a gateway keeps relaying media for up to 5 s after the higher `number`. To avoid silence, send
+    /// on both connections, play the old one until the new one's `people` lists everybody, and then hang up the old
+    /// one.
     pub(super) struct Join {
         /// The conversation's name.
         channel: ChannelName,
@@ -46,19 +58,19 @@ parameters! {
     pub(super) struct Invite {
         /// The conversation's name.
         channel: ChannelName,
-        /// The member's handle.
+        /// The member's username.
         user: UserName,
     }
 
-    /// Stops a ring on all devices. Only its two people can.
+    /// Stops an invitation from ringing on all devices. Only the inviting and the invited person may do this.
     pub(super) struct StopInviting {
         /// The conversation's name.
         channel: ChannelName,
-        /// The handle of the person for whom it rings.
+        /// The username of the person for whom it rings.
         user: UserName,
     }
 
-    /// Lists the gateways that answer, and makes each of them open its port for calls.
+    /// Lists the gateways that respond, and makes each of them open its port for calls.
     pub(super) struct PrepareTest {}
 
     /// Connects to one gateway's port for calls, without a call.
@@ -87,7 +99,7 @@ pub(super) fn service(text: &str) -> Result<CallService, ApiError> {
         _ => Err(Invalid::new(
             "calls",
             format!(
-                "must be off, built_in, or an https address with {NAME_MARK} in it, such as https://meet.example.com/{NAME_MARK}"
+                "must be off, built_in, or an https URL with {NAME_MARK} in it, such as https://meet.example.com/{NAME_MARK}"
             ),
         )
         .into()),
@@ -165,7 +177,7 @@ pub(super) struct CallOffer {
     /// True if the device returns by itself, after it has lost its connection.
     #[serde(default)]
     resumes: bool,
-    /// The `number` of the last answer, if no connection came of it.
+    /// The `number` of the last response, if the connection to that server failed.
     unreachable: Option<u32>,
 }
 

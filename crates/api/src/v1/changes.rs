@@ -68,15 +68,20 @@ impl Value for After {
 }
 
 parameters! {
-    /// Reads the caller's conversations and the inbox's summary, or only their changes since an earlier answer.
+    /// Reads the caller's conversations and the inbox's summary, or only their changes since an earlier response.
+    ///
+    /// The response has the full state after a failover, a restart of the primary or a restore, and after a change of
+    /// the user's memberships, groups or closed conversations. Only a full response has further pages, and its inbox
+    /// covers all of them. Without `lists=true`, a busy gateway may hold the request for 100 ms.
     pub(super) struct GetChanges {
-        /// The `since` of the last merged answer. Without a usable one, the answer is whole.
+        /// The `since` of the last response that you have merged. It has at most 128 characters of `A-Za-z0-9_-`, and
+        /// is valid for this user at every gateway. If it is absent or invalid, the response has the full state.
         since: Earlier,
         /// `true` adds `lists`.
         lists: Option<bool>,
-        /// The profiles that the client has kept: up to 100 handles, with commas between them.
+        /// The profiles that the client has kept: up to 100 usernames, separated by commas.
         people: Option<Names>,
-        /// The `since` of an answer that came before the client read these profiles.
+        /// The `since` of a response that came before the client read these profiles.
         people_since: Earlier,
         /// The `next` of the previous page. The other parameters then have no effect.
         after: Option<After>,
@@ -119,7 +124,8 @@ struct ChangedInbox<'a> {
     summary: InboxSummary<'a>,
 }
 
-/// Each list as its own route gives it. Null if it is too long: read that route then.
+/// Each list as its own endpoint returns it. A list is null if it has a further page or exceeds about 64 KiB. Read it
+/// from its endpoint then.
 #[derive(Serialize, ToSchema)]
 #[schema(as = SmallLists)]
 struct ListsJson<'a> {
@@ -152,16 +158,18 @@ pub(super) struct ChangesJson<'a> {
     /// Whether `conversations` and its further pages have all of the caller's conversations.
     #[serde(skip_serializing_if = "Option::is_none")]
     whole: Option<bool>,
-    /// By key, at most 1,000.
+    /// Sorted by key, at most 1,000. The list may include an unchanged conversation.
     conversations: Vec<ChangedConversation<'a>>,
     /// The `after` of the next page, if there is one.
     next: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     inbox: Option<ChangedInbox<'a>>,
-    /// All groups. Left out if they are unchanged.
+    /// All groups. Absent if they are unchanged.
     #[serde(skip_serializing_if = "Option::is_none")]
     groups: Option<Vec<GroupJson>>,
-    /// With `people`: those whose profile may have changed.
+    /// With `people`: those whose profile may have changed, so read them again from the directory. The others are
+    /// unchanged, except for `invitation_expires_at` and `seen_at`. All are stale for a guest, and without a valid
+    /// `people_since`.
     #[serde(skip_serializing_if = "Option::is_none")]
     stale_people: Option<Vec<&'a str>>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -203,7 +211,7 @@ impl Endpoint for GetChanges {
             return Reply::of(&ChangesJson::of_page(&page));
         }
 
-        // A page asks for the lists when it opens, and a person waits for that.
+        // The web app asks for the lists when it opens, and a person waits for that.
         if self.lists != Some(true) {
             context.api.service.batcher.wait(&user).await;
         }

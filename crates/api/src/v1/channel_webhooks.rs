@@ -14,14 +14,15 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 parameters! {
-    /// Lists the webhooks of a channel without their addresses, the newest first. It needs the right to archive the channel.
+    /// Lists the webhooks of a channel without their URLs, the newest first. It needs the right to archive the channel.
     pub(super) struct List {
         /// The channel's name.
         channel: ChannelName,
     }
 
-    /// Creates a webhook that posts as the caller, for one of the caller's channels. The team must allow that. It needs a
-    /// browser's session, and is listed and revoked with the caller's tokens.
+    /// Creates a webhook that posts as the caller, for one of the caller's channels. The team must allow that. It needs
+    /// a browser session, and is listed and revoked with the caller's tokens. Its messages count as another sender's
+    /// for the caller, so mentions and keywords in them notify the caller too.
     pub(super) struct Create {
         /// The channel's name.
         channel: ChannelName,

@@ -22,7 +22,11 @@ pub struct OneChannel<'a> {
 }
 
 parameters! {
-    /// Creates a public channel. Repeating this is no error. The answer leaves out the channel's title, topic and purpose.
+    /// Creates a public channel. Repeating the request is not an error. The response leaves out the channel's title,
+    /// topic and purpose.
+    ///
+    /// A name matches `[a-z0-9_-]{1,80}`, and begins with a letter or a digit. In any path, `General` and `%23general`
+    /// also mean `general`.
     pub(super) struct Create {
         /// The channel's name.
         channel: ChannelName,
@@ -90,7 +94,7 @@ impl Endpoint for GetChannel {
 parameters! {
     /// Lists the public channels by name.
     pub(super) struct ListChannels {
-        /// The most channels on the page.
+        /// The maximum number of channels on the page.
         limit: Limit,
         /// The `next` of the previous page.
         cursor: Cursor,
@@ -131,7 +135,8 @@ impl Endpoint for ListChannels {
 }
 
 parameters! {
-    /// Changes one property of a channel. This needs its creator or an admin, unless the cluster is open.
+    /// Changes one property of a channel. Any member may set the topic, unless the channel is read-only or archived. In
+    /// a cluster with accounts, the other changes need the channel's creator or an admin.
     pub(super) struct Change {
         /// The channel's name.
         channel: ChannelName,
@@ -142,26 +147,32 @@ parameters! {
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct ChannelPatch {
-    /// Null or an empty text removes it.
+    /// Up to 80 characters. Null or an empty text removes it.
     #[serde(default, deserialize_with = "present")]
     #[schema(value_type = Option<String>, max_length = 80)]
     title: Option<Option<String>>,
-    /// Null or an empty text removes it.
+    /// Up to 250 characters. Null or an empty text removes it.
     #[serde(default, deserialize_with = "present")]
     #[schema(value_type = Option<String>, max_length = 250)]
     topic: Option<Option<String>>,
-    /// The lasting reason for the channel. Null or an empty text removes it.
+    /// A description of what the channel is for. Null or an empty text removes it.
     #[serde(default, deserialize_with = "present")]
     #[schema(value_type = Option<String>, max_length = 250)]
     purpose: Option<Option<String>>,
     /// An archived channel takes no posts.
     archived: Option<bool>,
-    /// Renames a public channel. Its earlier names keep working.
+    /// Renames a public channel. The key and the Slack id stay. Earlier names keep working in paths, searches, webhooks
+    /// and commands, and for the first 100 channels of an event filter. An export has only the key. A private channel
+    /// gets another `title` instead.
     #[schema(max_length = 80)]
     name: Option<String>,
     /// Only admins and apps post to a read-only channel. Only an admin may change this.
     read_only: Option<bool>,
-    /// `true` makes a public channel private, and the caller a member. It keeps its names. This cannot be undone.
+    /// `true` makes a public channel private, and the caller a member. It keeps its names. This cannot be undone. For
+    /// non-members the channel ceases to exist, but its name stays taken, and an assistant's grant for all public
+    /// channels stops covering it. The account `webhook` becomes a member if it has a webhook there. If another
+    /// non-member has one, the request gets `channel_in_use`. A user who is not an admin can make at most 1,000
+    /// channels private.
     private: Option<bool>,
 }
 

@@ -11,7 +11,8 @@ const PATH: &str = "/v1/channels/{channel}/closed";
 const ERRORS: &[Code] = &[Code::ChannelNotFound, Code::NotDirect];
 
 parameters! {
-    /// Closes a direct conversation for the caller, until it has a new message.
+    /// Closes a direct conversation for the caller, until it has a new message. A reply without `broadcast` does not
+    /// reopen it. A new message reopens it without the event `conversation_reopened`.
     pub(super) struct Close {
         /// The conversation's name.
         channel: ChannelName,

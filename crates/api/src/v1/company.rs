@@ -16,7 +16,7 @@ parameters! {
     /// Shows where the team's people and groups come from.
     pub(super) struct GetDirectory {}
 
-    /// Reads the LDAP server now, and waits until the team follows it.
+    /// Reads the LDAP server now, and waits until its changes are applied.
     pub(super) struct Sync {}
 }
 

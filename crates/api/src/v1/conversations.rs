@@ -67,7 +67,9 @@ pub struct ConversationJson<'a> {
     pub newest: Option<Id>,
     /// The last message that the caller has read.
     pub read: Option<Id>,
-    /// The number of later messages that mention the caller, up to 100.
+    /// The number of later messages that mention the caller, up to 100. The first 50 users whom a message mentions
+    /// count, if they may read it. Mentions that an edit added or removed, and those that the caller has read in their
+    /// thread, are left out.
     pub mentions: u32,
     /// The caller has closed this direct conversation, and it has no newer message.
     #[serde(default, skip_serializing_if = "Not::not")]
@@ -102,7 +104,7 @@ impl<'a> ConversationJson<'a> {
 parameters! {
     /// Lists the caller's conversations, with what is unread there.
     pub(super) struct ListOwn {
-        /// The most conversations on the page. Without it and without a cursor, the answer has all.
+        /// The maximum number of conversations on the page. Without it and without a cursor, the response has all.
         limit: Option<Limit>,
         /// The `next` of the previous page.
         cursor: Cursor,
@@ -164,13 +166,15 @@ impl Endpoint for ListOwn {
 
 parameters! {
     /// Begins a direct conversation or a private channel. The same people always get the same direct conversation.
+    ///
+    /// The `name` is `G` or `D`, followed by 20 characters of `A-Z2-7`. Private conversations need accounts.
     pub(super) struct Open {}
 }
 
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct NewConversation {
-    /// The handles of the members. The caller is always one.
+    /// The usernames of the members. The caller is always one.
     #[serde(default)]
     members: Vec<String>,
     /// A conversation with a title is a private channel.

@@ -11,17 +11,18 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 parameters! {
-    /// Deletes a channel with all its messages. An admin can restore it for 30 days. After that it is erased, its webhooks
-    /// are revoked, and its names become free.
+    /// Deletes a channel with all its messages. An admin can restore it for 30 days. After that it is erased, its
+    /// webhooks are revoked, and its names become free. Exports and repeated imports leave a deleted channel out.
     pub(super) struct Delete {
         /// The channel's name.
         channel: ChannelName,
     }
 
-    /// Lists the deleted channels that are not erased yet, the last deletion first. It has a private channel only for its members.
+    /// Lists the deleted channels that are not erased yet, the latest deletion first. A private channel is listed only
+    /// for its members.
     pub(super) struct List {}
 
-    /// Brings a deleted channel back with its messages and members.
+    /// Restores a deleted channel with its messages and members.
     pub(super) struct Restore {
         /// The channel's name.
         channel: ChannelName,

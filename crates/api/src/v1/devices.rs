@@ -23,10 +23,17 @@ parameters! {
     /// Lists the caller's devices, the oldest first.
     pub(super) struct List {}
 
-    /// Adds a browser's push subscription. It ends with the caller's token.
+    /// Adds a browser's push subscription. It is removed when the caller's token expires or is revoked. A user has up
+    /// to 20.
+    ///
+    /// The payload is encrypted as in RFC 8291, in the format of Declarative Web Push:
+    /// `{"web_push": 8030, "mutable": true, "notification": {...}}`. The notification has `title`, `body`, `tag`,
+    /// `navigate` and `data`, and `data` has `id`, `arrived` and `path`. `arrived` is the id of the post, or of the
+    /// edit that added the mention. A push stands for all earlier items of its conversation. Pushes can be repeated or
+    /// reordered, so keep the highest `arrived` for each `tag`. An `@channel` that an edit adds causes no push.
     pub(super) struct Add {}
 
-    /// Ends the pushes to a device.
+    /// Removes a device, which then gets no more push notifications.
     pub(super) struct Remove {
         /// The device's id.
         id: PushDeviceId,
@@ -95,7 +102,7 @@ impl Endpoint for List {
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct NewDevice {
-    /// It must be public, and have `https`.
+    /// A public HTTPS URL.
     endpoint: String,
     keys: DeviceKeys,
     /// Such as `Firefox on Linux`.
@@ -130,7 +137,7 @@ fn admit_outgoing_request(context: &Context<'_>) -> Result<(), ApiError> {
 
 /// The cause of a failure reveals which hosts and ports the server's own network has, so only an admin sees it.
 async fn shown_cause(context: &Context<'_>, fault: &OutgoingError) -> String {
-    log::info!("push: the address of a device fails: {fault}");
+    log::info!("push: the push URL of a device fails: {fault}");
     if context.require_admin().await.is_ok() {
         return fault.to_string();
     }

@@ -33,7 +33,7 @@ impl Value for Words {
     }
 }
 
-/// Names or Slack ids, with commas between them.
+/// Names or Slack ids, separated by commas.
 pub(super) struct Names(String);
 
 impl Names {
@@ -114,10 +114,14 @@ impl PlaceJson {
 
 parameters! {
     /// Finds accounts, the best match first. Without `q`, they are sorted by their shown names.
+    ///
+    /// All words of `q` must occur, ignoring case and accents. An exact name comes first, then names that begin with
+    /// the words, words that begin with them, and matches inside a word. Ties are sorted by name. Unknown `names` are
+    /// left out. An entry can shift to another page while the directory changes.
     pub(super) struct Users {
-        /// Words of the handle or the display name.
+        /// Words of the username or the display name.
         q: Words,
-        /// Only these accounts: up to 100 handles or Slack ids, with commas between them.
+        /// Only these accounts: up to 100 usernames or Slack ids, separated by commas.
         names: Option<Names>,
         /// The default is `active`, or `all` with `names`.
         show: Option<Shown>,
@@ -125,7 +129,7 @@ parameters! {
         channel: Option<ChannelName>,
         /// For admins: `true` adds `details` to the first 100 accounts.
         details: Option<bool>,
-        /// The most accounts on the page.
+        /// The maximum number of accounts on the page.
         limit: Limit,
         /// The `next` of the previous page.
         cursor: Cursor,
@@ -141,7 +145,7 @@ struct FoundUserJson<'a> {
     /// With `channel`: whether the user is a member.
     #[serde(skip_serializing_if = "Option::is_none")]
     member: Option<bool>,
-    /// For admins: the end of the invitation of a user without a password. It may be in the past.
+    /// For admins: when the invitation of a user without a password expires. It may be in the past.
     #[serde(skip_serializing_if = "Option::is_none")]
     invitation_expires_at: Option<Instant>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -151,9 +155,9 @@ struct FoundUserJson<'a> {
 #[derive(Serialize, ToSchema)]
 #[schema(as = UserDetails)]
 struct UserDetailsJson<'a> {
-    /// `admin`, `scim` or `ldap`. Only that source changes the name and the address.
+    /// `admin`, `scim` or `ldap`. Only that source changes the name and the email address.
     source: &'static str,
-    /// An admin has ended the access, whatever the directory says.
+    /// An admin has revoked the access, whatever the directory says.
     blocked: bool,
     /// The provider's allowed domains and groups do not apply to this person.
     exempt: bool,
@@ -227,16 +231,21 @@ impl Endpoint for Users {
 
 parameters! {
     /// Finds public channels, the best match first. Without `q`, they are sorted by their shown names.
+    ///
+    /// Words match as in `GET /v1/directory/users`, and matches in the topic or purpose come last. A search reads about
+    /// 16 MB of titles, topics and purposes (1 MB if they are not ASCII), and compares only the names of further
+    /// channels. `member_count` includes disabled accounts.
     pub(super) struct Channels {
         /// Words of the name, the title, the topic or the purpose.
         q: Words,
-        /// Only these: up to 100 names or Slack ids, with commas between them. Also finds the caller's private conversations.
+        /// Only these: up to 100 names or Slack ids, separated by commas. Also finds the caller's private
+        /// conversations.
         names: Option<Names>,
         /// The default is `active`, or `all` with `names`.
         show: Option<Archived>,
         /// `true` adds `details` to the first 100 channels.
         details: Option<bool>,
-        /// The most channels on the page.
+        /// The maximum number of channels on the page.
         limit: Limit,
         /// The `next` of the previous page.
         cursor: Cursor,

@@ -39,7 +39,12 @@ pub(super) fn bytes_content() -> Content {
 }
 
 parameters! {
-    /// Reads the content of a file. The answer has an `ETag`, for `If-None-Match` and `If-Range`. `Range` selects one range of bytes.
+    /// Reads the content of a file. The response has an `ETag`, for `If-None-Match` and `If-Range`. `Range` selects one
+    /// range of bytes.
+    ///
+    /// Several ranges, or an `If-Range` that differs from the `ETag`, return the whole file. Readers of the channel can
+    /// read a file once it is posted. Browsers display PNG, JPEG, GIF and WebP of up to 64 million pixels (a GIF counts
+    /// with its largest frame), and save other files.
     pub(super) struct Download {
         /// The file's id.
         id: FileId,
@@ -88,11 +93,11 @@ impl Answer for PdfBytes {
 }
 
 fn shown_as_pdf(mut response: HttpResponse, info: &FileInfo) -> HttpResponse {
-    let place = disposition("inline", info.name.as_str());
+    let value = disposition("inline", info.name.as_str());
     let headers = response.headers_mut();
     headers.insert(CONTENT_TYPE, HeaderValue::from_static(PDF));
     headers.insert(CONTENT_SECURITY_POLICY, HeaderValue::from_static(PDF_POLICY));
-    headers.insert(CONTENT_DISPOSITION, place.parse().unwrap_or(HeaderValue::from_static("inline")));
+    headers.insert(CONTENT_DISPOSITION, value.parse().unwrap_or(HeaderValue::from_static("inline")));
     response
 }
 
@@ -142,7 +147,7 @@ pub(super) async fn content(
     Ok(response.body(acceptor::keep_alive(SizedStream::new(range.len() as u64, Box::pin(parts)))))
 }
 
-/// Proxies that compress an answer make its tag weak, so a weak tag counts, too.
+/// Proxies that compress a response make its tag weak, so a weak tag counts, too.
 pub(super) fn is_cached(request: &HttpRequest, tag: &EntityTag) -> bool {
     match IfNoneMatch::parse(request) {
         Ok(IfNoneMatch::Items(known)) => known.iter().any(|known| known.weak_eq(tag)),
@@ -157,13 +162,13 @@ fn disposition(kind: &str, name: &str) -> String {
     format!("{kind}; filename=\"{plain}\"; filename*=UTF-8''{}", utf8_percent_encode(name, NON_ALPHANUMERIC))
 }
 
-/// The headers of a download, or of a 304 answer.
+/// The headers of a download, or of a 304 response.
 pub(super) fn head(request: &HttpRequest, status: StatusCode, tag: EntityTag, info: &FileInfo) -> HttpResponseBuilder {
     let kind = served_type(info.kind.as_str());
     // Players ignore `attachment`. So a browser opens nothing but images as a document of this origin.
-    let place = if IMAGES.contains(&kind) { "inline" } else { "attachment" };
-    // A cache must revalidate, so that it shows no deleted file, and no file to a former member.
-    // A browser's cache outlasts its session, and the page cannot empty it.
+    let mode = if IMAGES.contains(&kind) { "inline" } else { "attachment" };
+    // A cache must revalidate, so that it shows no deleted file, and no file to a former member. A browser's cache
+    // outlasts its session, and the web app cannot empty it.
     let caching = if request.headers().contains_key(COOKIE) { "private, no-store" } else { "private, no-cache" };
 
     let mut response = HttpResponse::build(status);
@@ -171,7 +176,7 @@ pub(super) fn head(request: &HttpRequest, status: StatusCode, tag: EntityTag, in
         .insert_header((CACHE_CONTROL, caching))
         .insert_header((ETAG, tag))
         .insert_header((CONTENT_SECURITY_POLICY, POLICY))
-        .insert_header((CONTENT_DISPOSITION, disposition(place, info.name.as_str())))
+        .insert_header((CONTENT_DISPOSITION, disposition(mode, info.name.as_str())))
         .insert_header((CONTENT_TYPE, kind));
     response
 }

@@ -1,4 +1,4 @@
-//! The caller's e-mail address, the mail for a lost password, and the end of mails about missed messages.
+//! The caller's email address, the email for a lost password, and unsubscribing from emails about missed messages.
 
 use super::sign_in::gate::require_passwords;
 use actix_web::HttpResponse;
@@ -23,27 +23,29 @@ use utoipa::openapi::request_body::RequestBody;
 use utoipa::openapi::schema::ObjectBuilder;
 
 parameters! {
-    /// Mails a code to a new address of the caller. The old address stays in use until the code is confirmed.
+    /// Sends a code to a new email address of the caller. The old address stays in use until the code is confirmed.
     pub(super) struct Request {}
 
-    /// Confirms the caller's new address.
+    /// Confirms the caller's new email address.
     pub(super) struct Confirm {}
 
-    /// Removes the caller's address.
+    /// Removes the caller's email address.
     pub(super) struct Remove {}
 
-    /// Mails a password link, if an account with a password has this address. The answer does not say whether one has.
+    /// Sends a password link, if an account with a password has this email address. The response does not reveal
+    /// whether one has.
     pub(super) struct Forgotten {}
 
-    /// Ends a user's mails about missed messages. Mail programs send this for the header `List-Unsubscribe`.
+    /// Unsubscribes a user from emails about missed messages. Email clients send this request for the header
+    /// `List-Unsubscribe`.
     pub(super) struct Unsubscribe {
-        /// The code from the mail.
+        /// The code from the email.
         code: MailCode,
     }
 
-    /// Leads a browser to the page on which a user unsubscribes. It changes nothing.
+    /// Redirects a browser to the page on which a user unsubscribes. It changes nothing.
     pub(super) struct OfferUnsubscribe {
-        /// The code from the mail.
+        /// The code from the email.
         code: MailCode,
     }
 }
@@ -101,7 +103,7 @@ impl Endpoint for Request {
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct EmailCode {
-    /// The part of the mail's link after `#`.
+    /// The part of the email's link after `#`.
     code: String,
 }
 
@@ -118,7 +120,7 @@ impl Endpoint for Confirm {
 
     async fn handle(self, context: &Context<'_>, EmailCode { code }: EmailCode) -> Answered<Self> {
         context.check_writer(None).await?;
-        let reason = "this link is older than a day, or belongs to another account; ask for a new mail";
+        let reason = "this link is older than a day, or belongs to another account; ask for a new email";
         let address = context.api.outgoing.mail_keys.confirmed(&context.me()?, &code, now());
         change(context, EmailChange::Confirm(address.ok_or_else(|| Invalid::new("code", reason))?)).await?;
         Reply::of(&ACCEPTED)
@@ -163,7 +165,7 @@ impl Endpoint for Forgotten {
         api.service.ready().await?;
         require_passwords(context).await?;
         let link = (secrets::hash(&api.outgoing.mail_keys.link_secret(LinkKind::Reset, &nonce)), nonce).into();
-        // The answer does not wait, because its duration would tell whether the address is known.
+        // The response does not wait, because its duration would tell whether the address is known.
         let service = api.service.clone();
         actix_rt::spawn(async move { service.write_as_operator(RequestReset { address, link }).await });
         Reply::of(&ACCEPTED)
@@ -185,7 +187,8 @@ impl Value for MailCode {
 }
 
 fn wrong_code(name: &str) -> ApiError {
-    Invalid::new(name, "is not the code of a mail; open the whole link, or turn the mails off in your settings").into()
+    Invalid::new(name, "is not a code from an email; open the whole link, or turn the emails off in your settings")
+        .into()
 }
 
 /// The form `List-Unsubscribe=One-Click` in any encoding, or nothing.

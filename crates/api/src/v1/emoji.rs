@@ -43,6 +43,9 @@ parameters! {
     struct List {}
 
     /// Adds a custom emoji: a PNG, JPEG, WebP or GIF of up to 128 KiB and 1,024 pixels a side.
+    ///
+    /// A name has at most 80 bytes: letters and digits of any script, `_`, `-`, `+` and `'`. Capitals are lowercased.
+    /// Aliases count towards the team's limit of 5,000.
     struct Add {
         /// The emoji's name.
         name: Name,
@@ -54,7 +57,7 @@ parameters! {
         name: Name,
     }
 
-    /// Removes a custom emoji with its aliases, or one alias. Only the user who has added it, and admins, may.
+    /// Removes a custom emoji with its aliases, or one alias. Only the user who has added it, and admins, may do this.
     struct Remove {
         /// The emoji's name.
         name: Name,
@@ -64,7 +67,7 @@ parameters! {
     struct GetPicture {
         /// The emoji's name.
         name: Name,
-        /// It changes with the picture, so that clients may keep the answer.
+        /// It changes with the picture, so that clients may keep the response.
         v: Option<Version>,
     }
 }

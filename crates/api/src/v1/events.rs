@@ -41,11 +41,17 @@ const EVENT_STREAM: &str = "text/event-stream";
 parameters! {
     /// The events that a client subscribes to.
     pub(super) struct Filter {
-        /// Only events after this position. Without it, the events begin now.
+        /// Only events after this position. Without it, the events begin now. A position from another cluster gets
+        /// `reset`, and so does one that is more than 10,000 log entries behind (2,000 with `joined=true`). Entries
+        /// with only personal events do not count towards that limit.
         after: Option<Position>,
         /// Only events of this channel. It may be repeated.
         channel: Vec<ChannelName>,
         /// `true`: only events of the caller's conversations and inbox, and of up to 100 channels that `channel` names.
+        /// It needs a token or a session. The stream also has conversations that you join later, your personal events,
+        /// `team_changed`, and the last `user_changed` of each user. To learn that a mention outside your conversations
+        /// was removed, name its channel. On a gateway with more than 500 streams, `conversation_read`, `user_changed`
+        /// and `team_changed` can be 4 s late.
         joined: Option<bool>,
         /// A client id, as in `PUT /v1/me/clients/{client}`. The stream then also has the signals of this client.
         signals: Option<ClientId>,
@@ -141,7 +147,7 @@ impl Endpoint for Follow {
 }
 
 fn body(subscription: Subscription, share: CpuQuota) -> impl Stream<Item = Result<Bytes, !>> {
-    // The first item gives the client its position, and shows proxies that the answer has begun.
+    // The first item gives the client its position, and shows proxies that the response has begun.
     let hello = vec![StreamItem::Position(subscription.position())];
     unfold((Some(subscription), hello, share), |(subscription, mut items, share)| async move {
         let mut subscription = subscription?;

@@ -1,6 +1,6 @@
 //! Lets the founder choose a username at their first link.
 //!
-//! A new server makes the account `admin`, on which scripts rely, and a handle never changes. So the founder gets a
+//! A new server makes the account `admin`, on which scripts rely, and a username never changes. So the founder gets a
 //! second account, and the first one is disabled and then deleted. After a failure before it is disabled, `admin` has
 //! the new password.
 
@@ -22,7 +22,7 @@ pub(super) async fn may_choose_handle(context: &Context<'_>, user: &UserName) ->
     Ok(only.is_some_and(|account| account.user == *user && account.is_admin && !account.was_used()))
 }
 
-/// A handle as a person types it.
+/// A username as a person types it.
 pub(super) fn typed_handle(typed: &str) -> Result<UserName, ApiError> {
     let user = UserName::handle(&typed.trim().trim_start_matches('@').to_ascii_lowercase())?;
     if user.is_reserved() {
@@ -31,7 +31,7 @@ pub(super) fn typed_handle(typed: &str) -> Result<UserName, ApiError> {
     Ok(user)
 }
 
-/// `None` if the link's owner keeps their handle.
+/// `None` if the link's owner keeps their username.
 pub(super) async fn new_handle(
     context: &Context<'_>,
     owner: &UserName,

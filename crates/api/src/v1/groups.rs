@@ -28,14 +28,14 @@ const ERRORS: &[Code] = &[
 ];
 
 parameters! {
-    /// Lists all groups by their keys.
+    /// Lists all groups, sorted by key. A guest sees no groups.
     pub(super) struct ListGroups {}
 
     /// Lists the members of a group by name.
     pub(super) struct ListMembers {
         /// Any handle of the group.
         group: UserName,
-        /// The most members on the page.
+        /// The maximum number of members on the page.
         limit: Limit,
         /// The `next` of the previous page.
         cursor: Cursor,
@@ -44,7 +44,8 @@ parameters! {
     /// Adds a group. It takes the fields of a change, too.
     pub(super) struct Create {}
 
-    /// Changes a group, one field after the other. After a failure, send the same request again.
+    /// Changes a group, one field after the other. After a failure, send the same request again. A large change runs in
+    /// steps of 50 people.
     pub(super) struct Change {
         /// Any handle of the group.
         group: UserName,
@@ -68,7 +69,7 @@ pub enum RoleJson {
 #[derive(Serialize, ToSchema)]
 #[schema(as = Group)]
 pub struct GroupJson {
-    /// The first handle. It never changes, and all former handles go on working.
+    /// The first handle. It never changes, and all former handles keep working.
     pub key: String,
     pub handle: String,
     pub title: Option<String>,
@@ -141,13 +142,13 @@ pub(super) struct GroupPatch {
     #[serde(default, deserialize_with = "present")]
     #[schema(value_type = Option<RoleJson>)]
     role: Option<Option<RoleJson>>,
-    /// The handles of new members.
+    /// The usernames of new members.
     #[serde(default)]
     add: Vec<String>,
-    /// The handles of members who leave.
+    /// The usernames of members who leave.
     #[serde(default)]
     remove: Vec<String>,
-    /// The caller's own password. A browser's session needs it if the change can give a role.
+    /// The caller's own password. A browser session needs it if the change can give a role.
     password: Option<String>,
 }
 

@@ -1,4 +1,4 @@
-//! Invites a guest, and sets what an account reaches.
+//! Invites a guest, and sets an account's access scope.
 
 use super::invitations::{Invitation, Mailing, invite};
 use actix_web::http::{Method, StatusCode};
@@ -17,16 +17,17 @@ use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-/// A guessed handle gets a number up to this one.
+/// A guessed username gets a number up to this one.
 const NUMBER_MAX: u32 = 20;
 
 parameters! {
-    /// Adds the account of a guest. The answer has the link at which the guest sets a password.
+    /// Adds the account of a guest. The response has the link at which the guest sets a password.
     pub(super) struct Invite {}
 
-    /// Makes a person a guest or a member, changes a guest's channels and date, or limits an app to its conversations.
+    /// Makes a person a guest or a member, changes a guest's channels and expiry date, or limits an app to its
+    /// conversations.
     pub(super) struct SetAccess {
-        /// The user's handle, or the app's name.
+        /// The username, or the app's name.
         handle: UserName,
     }
 }
@@ -46,15 +47,15 @@ fn access(channels: Option<&[String]>, ends_at: Option<&str>) -> Result<GuestAcc
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct NewGuest {
-    /// The link is mailed to this address.
+    /// The link is sent to this email address.
     email: Option<String>,
-    /// The default follows from the address.
+    /// The username. The default is derived from the email address.
     handle: Option<String>,
     /// The guest reads their whole history. The caller must be in each private one.
     channels: Vec<String>,
-    /// The access ends at this instant. Without it, the access has no end.
+    /// When the access expires. Without it, the access does not expire.
     ends_at: Option<String>,
-    /// The caller's own password. Only a browser's session needs it.
+    /// The caller's own password. It is required only with a browser session.
     password: Option<String>,
 }
 
@@ -111,9 +112,9 @@ pub(super) struct NewAccess {
     /// For a guest. A member who becomes a guest leaves all other channels. A guest also keeps the private channels that
     /// the caller cannot see. Without this field, all channels stay.
     channels: Option<Vec<String>>,
-    /// For a guest: the instant at which the access ends. Without it, the access has no end.
+    /// For a guest: when the access expires. Without it, the access does not expire.
     ends_at: Option<String>,
-    /// The caller's own password. Only a browser's session needs it.
+    /// The caller's own password. It is required only with a browser session.
     password: Option<String>,
 }
 

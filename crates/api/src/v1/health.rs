@@ -18,7 +18,7 @@ pub(super) struct Health {
 }
 
 parameters! {
-    /// Shows that the gateway runs.
+    /// Shows that the gateway is running.
     pub(super) struct Healthz {}
 }
 
@@ -39,7 +39,8 @@ impl Endpoint for Healthz {
 parameters! {
     /// Shows that the gateway can serve requests. It answers 503 without a primary, and while it stops.
     pub(super) struct Readyz {
-        /// `true` also gives 503 while this machine is set aside for being slow, or has not heard the primary for 3 s.
+        /// `true` also returns 503 while this machine is excluded for being slow, or has not heard from the primary for
+        /// 3 s.
         strict: Option<bool>,
     }
 }

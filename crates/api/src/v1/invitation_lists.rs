@@ -16,19 +16,24 @@ use utoipa::ToSchema;
 const AT_ONCE: usize = 16;
 
 parameters! {
-    /// Invites up to 200 people. A repeat replaces the unused links of those with an address or a handle.
+    /// Invites up to 200 people. Repeating the request replaces the unused links of those with an email address or a
+    /// username.
+    ///
+    /// A list never gives an existing account a new email address, because the invitation link opens that account's
+    /// direct messages. A username that was derived from a name is left out if it is taken, because that account could
+    /// hold another person's private conversations.
     pub(super) struct InviteList {}
 }
 
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct PeopleList {
-    /// Each line has a name, an address, a `@handle`, or several of these. A table with headings works, too.
+    /// Each line has a name, an email address, a `@username`, or several of these. A table with headings works too.
     list: String,
     /// Only shows how the list is read.
     #[serde(default)]
     dry_run: bool,
-    /// The caller's own password. Only a browser's session needs it.
+    /// The caller's own password. It is required only with a browser session.
     password: Option<String>,
 }
 
@@ -65,7 +70,9 @@ async fn find(context: &Context<'_>, person: Person) -> Result<Result<(Person, b
     if let (Invitee::Awaited { user, owns_address: false }, Some(_)) = (&found, &person.address)
         && context.read(ReadInvitee { is_guessed: true, ..read }).await? != found
     {
-        return Ok(Err(format!("@{user} exists without this address; list only @{user}, and send the link yourself")));
+        return Ok(Err(format!(
+            "@{user} exists without this email address; list only @{user}, and send the link yourself"
+        )));
     }
     Ok(match found {
         Invitee::New if !person.user.is_reserved() => Ok((person, false)),
@@ -116,7 +123,7 @@ async fn plan(context: &Context<'_>, list: &str) -> Result<Vec<(ListedPerson, Op
     for entry in people_list::entries(list)? {
         let found = match entry.person() {
             Ok(Person { address: Some(address), .. }) if !addresses.insert(address.as_str().to_lowercase()) => {
-                Err("this address is on the list twice; give each person their own".to_owned())
+                Err("this email address is on the list twice; give each person their own".to_owned())
             }
             Ok(person) => find(context, person).await?,
             Err(invalid) => Err(invalid.reason.to_string()),

@@ -1,4 +1,4 @@
-//! Makes the link at which a user sets a password, and mails it if the admin wishes.
+//! Makes the link at which a user sets a password, and emails it if the admin wishes.
 
 use super::email::require_mail;
 use lockstep_chat::{
@@ -15,17 +15,17 @@ use utoipa::ToSchema;
 #[derive(Serialize, ToSchema)]
 pub(super) struct Invitation {
     handle: String,
-    /// Null in the answer to a repeated request, because only the first answer has the secret.
+    /// Null in the response to a repeated request, because only the first response has the secret.
     pub(super) link: Option<String>,
-    /// Whether a mail with the link is on its way.
+    /// Whether an email with the link is on its way.
     #[serde(skip_serializing_if = "Not::not")]
     mailed: bool,
-    /// Why the address was not set, or the link is not mailed. The link works all the same.
+    /// Why the email address was not set, or the link was not sent. The link still works.
     #[serde(skip_serializing_if = "Option::is_none")]
     mail_error: Option<String>,
 }
 
-/// The wishes of the admin.
+/// The admin's choices about the invitation email.
 pub(super) struct Mailing {
     pub(super) address: Option<EmailAddress>,
     pub(super) is_wanted: bool,

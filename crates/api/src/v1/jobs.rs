@@ -15,7 +15,8 @@ use std::borrow::Cow;
 use utoipa::ToSchema;
 
 parameters! {
-    /// Shows which gateway sends pushes and mails, and what fails. Also shows the certificate and the nightly backups.
+    /// Shows which gateway sends push notifications and emails, and what fails. It also shows the certificate and the
+    /// nightly backups.
     pub(super) struct ListJobs {}
 }
 
@@ -31,7 +32,7 @@ pub struct TroubleJson<'a> {
 #[schema(as = Job)]
 pub struct JobJson<'a> {
     /// `push`, `mail`, `apps`, `certificate` or `backup`. The last two are listed for each process at which they fail.
-    /// The `host` in a trouble of `apps` is the app's name.
+    /// The `host` in the `trouble` of `apps` is the app's name.
     pub name: &'a str,
     /// The gateway that took the job's lease last, or the process that does the work.
     pub gateway: Option<&'a str>,
@@ -39,7 +40,7 @@ pub struct JobJson<'a> {
     pub runs: bool,
     /// The receivers whose delivery has failed, and will be tried again.
     pub retrying: u32,
-    /// The last failure, while receivers wait for a retry or its server has taken no delivery since.
+    /// The last error. It is present while receivers wait for a retry, or if its server has accepted no delivery since.
     pub trouble: Option<TroubleJson<'a>>,
 }
 
@@ -95,12 +96,12 @@ impl JobState {
 
 #[derive(Serialize, Deserialize, ToSchema)]
 pub struct JobList<'a> {
-    /// Push is listed from the first device on, and mail from the first gateway with a mail server.
+    /// Push is listed from the first device on, and email from the first gateway with a mail server.
     #[serde(borrow)]
     pub jobs: Vec<JobJson<'a>>,
     /// Every job of the gateways, in one form.
     pub all_jobs: Vec<JobState>,
-    /// Problems that an admin must mend, each with its remedy.
+    /// Problems that an admin must fix, each with its remedy.
     pub warnings: Vec<&'a str>,
 }
 

@@ -1,4 +1,4 @@
-//! The team's join link: admins make it, and people make their own accounts with it.
+//! The team's join link: admins create it, and people create their own accounts with it.
 
 use super::founder::typed_handle;
 use super::session::{SignedIn, begin};
@@ -23,16 +23,20 @@ parameters! {
     /// Reads the team's join link.
     pub(super) struct Get {}
 
-    /// Makes a join link. The earlier one ends.
+    /// Creates a join link, and revokes the earlier one. Just after signing in, the only user of a new team needs no
+    /// password for this.
+    ///
+    /// A restore with `--sign-out` revokes the link, and replacing the cluster's secret changes its URL. If two-factor
+    /// authentication is required, people set it up when they join.
     pub(super) struct Create {}
 
-    /// Ends the join link.
+    /// Revokes the join link.
     pub(super) struct End {}
 
     /// Fails if a join link cannot be used.
     pub(super) struct Check {}
 
-    /// Makes an account with a join link, and signs the browser in.
+    /// Creates an account with a join link, and signs the browser in.
     pub(super) struct Join {}
 }
 
@@ -51,7 +55,7 @@ struct LinkJson {
     expires_at: Instant,
     uses: u32,
     max_uses: u32,
-    /// False after its end, and after its last use.
+    /// False once the link has expired or is used up.
     usable: bool,
 }
 
@@ -87,10 +91,10 @@ pub(super) struct NewJoinLink {
     /// For how many days the link works.
     #[schema(minimum = 1, maximum = 365)]
     days: u16,
-    /// How many accounts it makes at most.
+    /// The maximum number of accounts that the link creates.
     #[schema(minimum = 1, maximum = 100000)]
     max_uses: u32,
-    /// The caller's own password. Only a browser's session needs it.
+    /// The caller's own password. It is required only with a browser session.
     password: Option<String>,
 }
 
@@ -144,7 +148,7 @@ async fn link_of(context: &Context<'_>, code: &str) -> Result<JoinLink, ApiError
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct JoinLinkCode {
-    /// The part of the link behind `#`.
+    /// The part of the link after `#`.
     code: String,
 }
 
@@ -171,7 +175,7 @@ impl Endpoint for Check {
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Newcomer {
-    /// The part of the link behind `#`.
+    /// The part of the link after `#`.
     code: String,
     /// 1 to 40 of a-z, 0-9, dot, _ and -.
     handle: String,

@@ -1,4 +1,5 @@
-//! Shows what the removal of a person would end. It also ends a person's sessions, a thief's access, and an admin's block.
+//! Previews the removal of a person. It also revokes a person's sessions and a thief's access, and lifts an admin's
+//! block.
 //!
 //! Not here: the removal itself (`users.rs`).
 
@@ -19,30 +20,33 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 parameters! {
-    /// Lists what the removal of a user would end, and the secrets of other accounts that the user has seen.
+    /// Lists what the removal of a user would revoke, and the secrets of other accounts that the user has seen.
     pub(super) struct GetRemoval {
-        /// The user's handle.
+        /// The username.
         handle: UserName,
     }
 
-    /// Signs a user out of all browsers, and disconnects their assistants and the devices that alerts ring. The user can sign in again.
+    /// Signs a user out of all browsers, and disconnects their assistants and the devices that ring for alerts. The
+    /// user can sign in again.
     pub(super) struct EndSessions {
-        /// The user's handle.
+        /// The username.
         handle: UserName,
     }
 
-    /// Ends all ways into a stolen account, and makes a password link. The user keeps the role, the groups and the shifts.
+    /// Revokes all credentials of a stolen account, and creates a password link. The user keeps the role, the groups
+    /// and the shifts.
     ///
-    /// It ends the password, the second factor, passkeys, sessions, tokens, devices, the address and the connection to single sign-on.
-    /// It suspends the accounts, apps and webhooks that the account has opened. A suspended or removed user gets no link.
+    /// It removes the password, two-factor authentication, passkeys, sessions, tokens, devices, the email address and
+    /// the connection to single sign-on. It suspends the accounts, apps and webhooks that the account has opened. A
+    /// suspended or removed user gets no link.
     pub(super) struct ResetStolenUser {
-        /// The user's handle.
+        /// The username.
         handle: UserName,
     }
 
-    /// Ends the block of a user, who has access again if the company's directory lists them as active.
+    /// Unblocks a user, who has access again if the company's directory lists them as active.
     pub(super) struct Unblock {
-        /// The user's handle.
+        /// The username.
         handle: UserName,
     }
 }
@@ -90,7 +94,7 @@ impl<'a> From<&'a KnownSecret> for SecretJson<'a> {
 
 #[derive(Serialize, ToSchema)]
 pub struct Removal<'a> {
-    /// The role ends.
+    /// Whether the user loses the admin role.
     pub admin: bool,
     /// The number of browsers that are signed in.
     pub sessions: usize,
@@ -100,11 +104,11 @@ pub struct Removal<'a> {
     pub webhooks: usize,
     /// The names of the devices that get pushes.
     pub devices: Vec<&'a str>,
-    /// Whether the user has an address for mails.
+    /// Whether the user has an email address.
     pub mail: bool,
-    /// The users whose open invitations this user has made. These links end.
+    /// The users whose pending invitations this user has created. These links are revoked.
     pub invitations: Vec<&'a str>,
-    /// Whether the team's join link ends.
+    /// Whether the team's join link is revoked.
     pub join_link: bool,
     /// The number of the user's scheduled messages and reminders with a text. They are deleted.
     pub scheduled: u32,
@@ -180,7 +184,7 @@ impl Endpoint for EndSessions {
 #[serde(deny_unknown_fields)]
 #[schema(as = Unblocking)]
 pub(super) struct AdminPassword {
-    /// The caller's own password. Only a browser's session needs it.
+    /// The caller's own password. It is required only with a browser session.
     pub password: Option<String>,
 }
 
@@ -226,7 +230,7 @@ impl From<&Account> for OpenedAccount {
 pub(super) struct Theft {
     /// The earliest time at which the thief may have had the account. The default is 30 days ago.
     since: Option<String>,
-    /// The caller's own password. Only a browser's session needs it.
+    /// The caller's own password. It is required only with a browser session.
     password: Option<String>,
 }
 

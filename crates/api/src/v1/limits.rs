@@ -15,7 +15,7 @@ parameters! {
 pub struct Limits {
     /// The size of the largest file: the setting `files.max_file_bytes`.
     pub file_bytes_max: u32,
-    /// The most files of one message.
+    /// The maximum number of files of one message.
     pub files_max: usize,
 }
 

@@ -1,8 +1,18 @@
-//! Copies a browser's session to the names of single machines, so that its page can go on there when its gateway fails.
+//! Copies a browser session to the host names of single machines, so that the web app can continue there when its
+//! gateway fails.
 //!
-//! A cookie belongs to one name, and scripts cannot read it. So the page gets a ticket for each machine, and that machine
-//! exchanges it for its own cookie. A ticket is the encrypted token of the session, and works once, for a minute, at one name.
-//! All these cookies have the same token, so they end with the session.
+//! A cookie belongs to one host name, and scripts cannot read it. The web app therefore gets a ticket for each machine,
+//! and exchanges it there for that name's `HttpOnly` cookie. A ticket is the encrypted token of the session, and works
+//! once, for a minute, at one name. All these cookies have the same token, so they expire with the session.
+//!
+//! The web app fetches tickets when it starts, after a failure or a change of machine, and at most hourly when it gets
+//! the focus. It polls `/readyz?strict=true` every 5 s. If that fails or the gateway is silent, it asks all other
+//! machines, and continues at the first one that passes. The service worker covers a reload. Sign-ins and password
+//! changes always use the team's host name. While a machine waits for a quorum after its start, its subdomain has no
+//! certificate.
+//!
+//! A script that runs in the web app could use a ticket to learn the session's token. Only the content security policy
+//! keeps such scripts out.
 
 use actix_web::http::Method;
 use actix_web::http::header::HeaderMap;
@@ -37,7 +47,8 @@ impl EncryptedToken for Ticket {
 }
 
 parameters! {
-    /// Gives the web page a ticket for each machine with a name of its own. The list is empty without a session's cookie.
+    /// Gives the web app a ticket for each machine that has its own host name. The list is empty without a session
+    /// cookie. Only the web app at `gateway.url` may use the copied cookie at the machines' names.
     pub(super) struct CreateTickets {}
 }
 
@@ -78,7 +89,7 @@ async fn session_token(api: &ClientApi, headers: &HeaderMap) -> Result<Option<St
     }
 }
 
-/// A machine that is down gets a ticket, too. The page forgets each name that is not listed.
+/// A machine that is down gets a ticket, too. The web app forgets each name that is not listed.
 async fn tickets(api: &ClientApi, token: &str) -> Result<Vec<MachineTicket>, ApiError> {
     let report = api.service.recent_cluster().await;
     report.gateway_contacts().next().ok_or_else(no_primary)?;
@@ -92,7 +103,7 @@ async fn tickets(api: &ClientApi, token: &str) -> Result<Vec<MachineTicket>, Api
 }
 
 parameters! {
-    /// Exchanges a ticket for the session's cookie at this machine's own name.
+    /// Exchanges a ticket for the session cookie at this machine's own host name.
     pub(super) struct UseTicket {}
 }
 

@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
-/// A value is null if it was not measured, for example because the machine does not answer.
+/// A value is null if it was not measured, for example because the machine does not respond.
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = Machine)]
 pub struct MachineJson {
@@ -36,7 +36,7 @@ pub struct MachineJson {
     pub leads: bool,
     /// Whether it has answered this request.
     pub is_here: bool,
-    /// The people whose page is connected to it.
+    /// The people whose web app is connected to it.
     pub people: Option<u32>,
     /// The entries of the log that it has yet to apply.
     pub lag: Option<u64>,
@@ -142,13 +142,13 @@ pub struct SettingsJson {
     pub mail_host: Option<String>,
     pub mail_from: Option<String>,
     pub backups: Option<BackupsJson>,
-    /// The address of the bucket for files.
+    /// The URL of the bucket for files.
     pub bucket: Option<String>,
-    /// Whether the files are on their way back from there.
+    /// Whether the files are being moved back from the bucket.
     pub is_leaving_bucket: bool,
     pub ping_host: Option<String>,
     pub allowed_hosts: Vec<String>,
-    /// A value in a machine's own file wins there.
+    /// A value in a machine's own configuration file takes precedence on that machine.
     pub files: FileLimits,
 }
 
@@ -173,7 +173,7 @@ impl SettingsJson {
 #[derive(Serialize, Deserialize, ToSchema)]
 pub struct MachineList {
     pub machines: Vec<MachineJson>,
-    /// The gravest first.
+    /// The most serious first.
     pub problems: Vec<Problem>,
     pub settings: SettingsJson,
     /// Of any kind, also into a single file.
@@ -213,7 +213,7 @@ impl Endpoint for ListMachines {
 }
 
 parameters! {
-    /// Asks for a backup now, to the place of `lockstep set backups`. `GET /v1/machines` shows the result.
+    /// Starts a backup now, to the destination of `lockstep set backups`. `GET /v1/machines` shows the result.
     pub(super) struct RequestBackup {}
 }
 
@@ -238,14 +238,14 @@ impl Endpoint for RequestBackup {
 
 #[derive(Serialize, ToSchema)]
 pub(super) struct MailTest {
-    /// Null if the mail server has taken the mail.
+    /// Null if the mail server has taken the email.
     fault: Option<String>,
-    /// Null if the caller has no confirmed address. Only the connection and the sign-in are tested then.
+    /// Null if the caller has no confirmed email address. Only the connection and the sign-in are tested then.
     sent_to: Option<String>,
 }
 
 parameters! {
-    /// Sends a test mail to the caller, through this gateway's mail server.
+    /// Sends a test email to the caller, through this gateway's mail server.
     pub(super) struct TestMail {}
 }
 

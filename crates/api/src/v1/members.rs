@@ -15,7 +15,7 @@ parameters! {
     pub(super) struct ListMembers {
         /// The channel's name.
         channel: ChannelName,
-        /// The most members on the page.
+        /// The maximum number of members on the page.
         limit: Limit,
         /// The `next` of the previous page.
         cursor: Cursor,
@@ -59,6 +59,10 @@ pub struct Membership<'a> {
 
 parameters! {
     /// Adds a member to a channel. Members add others, and all users can join a public channel.
+    ///
+    /// Other users can add a user to 1,000 private and 1,000 public channels, and after that each of them can add the
+    /// user to 50 more. Each of them can begin 1,000 group direct messages with that user. A user has at most 10,000
+    /// conversations, and a restored channel loses the members who are at their limit.
     pub(super) struct Add {
         /// The channel's name.
         channel: ChannelName,
@@ -105,6 +109,9 @@ impl Endpoint for Add {
 
 parameters! {
     /// Removes a member from a channel. Everybody may leave. The channel's creator and admins also remove others.
+    ///
+    /// A former member of a private channel gets no later message or event, and a reopened stream also lacks the
+    /// channel's earlier events.
     pub(super) struct Remove {
         /// The channel's name.
         channel: ChannelName,

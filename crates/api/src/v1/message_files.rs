@@ -25,7 +25,7 @@ parameters! {
         id: FileId,
     }
 
-    /// Removes one file from a message for good, which counts as an edit. Only the author and admins may.
+    /// Removes one file from a message permanently, which counts as an edit. Only the author and admins may do this.
     pub(super) struct Remove {
         /// The message's id.
         id: Timestamp,

@@ -104,6 +104,13 @@ impl<'a> From<&'a WrittenMessage> for WrittenJson<'a> {
 parameters! {
     /// Posts a message. The body may also be a form, or plain text. Only a cluster without accounts creates an unknown
     /// channel, unless `channels.create_on_post` is false.
+    ///
+    /// The body is read as UTF-8, unless a byte order mark or the `charset` of `Content-Type` names another encoding. A
+    /// form may be multipart.
+    ///
+    /// `#name`, written `%23name`, always means the public channel. Replies are never ambiguous, because their thread
+    /// identifies the channel. A post to the title of one of the caller's private channels gets `channel_not_found`,
+    /// and `detail` has the name to use. Case, accents and punctuation are ignored in that comparison.
     pub(super) struct PostMessage {
         /// The channel's name. Without `#`, it is refused if it also fits an older private channel of the caller.
         channel: TypedChannel,
@@ -170,7 +177,8 @@ async fn rich_post(context: &Context<'_>, post: RichPost) -> Result<WrittenMessa
 }
 
 parameters! {
-    /// Changes the text of one of the caller's messages. The body may also be a form, or plain text.
+    /// Changes the text of one of the caller's messages. The body may also be a form, or plain text. Without accounts,
+    /// an edit or a deletion needs a token, unless `channels.edit` is true, as in the demo.
     pub(super) struct Edit {
         /// The message's id.
         id: Timestamp,
@@ -204,7 +212,11 @@ impl Endpoint for Edit {
 }
 
 parameters! {
-    /// Deletes a message. Authors delete their own messages, and admins any that they may read. Repeating this is no error.
+    /// Deletes a message. Authors delete their own messages, and admins any that they may read. Repeating the request
+    /// is not an error.
+    ///
+    /// The message keeps its place and its stars, loses its text and files, and gets `deleted_at`. The data nodes erase
+    /// the text within 24 hours. Deleting a call's message ends the call.
     pub(super) struct Delete {
         /// The message's id.
         id: Timestamp,

@@ -1,8 +1,8 @@
 //! Pages of messages: their parameters, cursors and JSON.
 //!
-//! A cursor names a list and the place where a page ended. So the next page neither repeats nor skips messages while
-//! others post. A cursor of another list is refused. A cursor replaces `before` and `after`. It also holds the order, and
-//! a different `order` is refused.
+//! A cursor names a list and the position where a page ended. So the next page neither repeats nor skips messages while
+//! others post. A cursor of another list is refused. A cursor replaces `before` and `after`. It also holds the order,
+//! and a different `order` is refused.
 
 use super::inbox::OwnList;
 use data_encoding::HEXLOWER_PERMISSIVE as HEX;
@@ -25,11 +25,13 @@ use utoipa::openapi::schema::{ObjectBuilder, Type};
 parameters! {
     /// The bounds and the order of a page.
     pub struct Paging {
-        /// The most messages on the page. A page of long messages has fewer.
+        /// The maximum number of messages on the page. A page also ends after about 1 MiB of messages, or of the names
+        /// of users who have starred them.
         limit: Limit,
-        /// `desc` is the newest first.
+        /// `desc` puts the newest first. The order is always that of the ids.
         order: Option<Order>,
-        /// Only older messages: a message id, a time in RFC 3339, or seconds or milliseconds since 1970.
+        /// Only older messages: a message id, a time in RFC 3339, or seconds or milliseconds since 1970. A date selects
+        /// by `posted_at`, and an id or a number by `id`.
         before: Bound,
         /// Only newer messages, in the forms of `before`.
         after: Bound,
@@ -117,7 +119,7 @@ pub enum CursorState {
     Relevant(Ranking),
 }
 
-/// A place among hits that come by relevance.
+/// A position among hits that are sorted by relevance.
 #[derive(Serialize, Deserialize)]
 pub struct Ranking {
     /// The remaining hits of the current window, the best first.
@@ -144,8 +146,8 @@ impl CursorState {
 
     pub fn decode(text: &str) -> Option<Self> {
         let bytes = HEX.decode(text.as_bytes()).ok()?;
-        let (place, rest) = postcard::take_from_bytes(&bytes).ok()?;
-        rest.is_empty().then_some(place)
+        let (state, rest) = postcard::take_from_bytes(&bytes).ok()?;
+        rest.is_empty().then_some(state)
     }
 }
 

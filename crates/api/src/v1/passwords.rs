@@ -22,22 +22,25 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 parameters! {
-    /// Sets a password, and signs the browser in. This ends the user's other sessions.
+    /// Sets a password, and signs the browser in. This revokes the user's other sessions and the grants of assistants.
+    /// Tokens of programs stay valid.
     pub(super) struct ChangePassword {}
 }
 
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct NewPassword {
-    /// 10 to 200 characters.
+    /// 10 to 200 characters, with at least 8 besides the username and the word `lockstep`. About 2,400 common passwords
+    /// are refused, and so are repetitions such as `abcabcabcabc`. Composed and decomposed accents are equivalent.
     password: String,
-    /// The secret of a link. If it is given, `old` is ignored.
+    /// The secret of a password link. If it is given, `old` is ignored. A link works once and for a week, and a newer
+    /// link replaces it.
     secret: Option<String>,
-    /// With `secret`: the handle that the first person of a new team chooses. The account `admin` is then disabled.
+    /// With `secret`: the username that the first person of a new team chooses. The account `admin` is then disabled.
     handle: Option<String>,
     /// The caller's current password.
     old: Option<String>,
-    /// A one-time code or a recovery code, if the account has a second factor.
+    /// A one-time code or a recovery code, if the account uses two-factor authentication.
     one_time_code: Option<String>,
     /// After `second_factor_needed`: the new secret that `one_time_code` belongs to.
     factor_secret: Option<String>,
@@ -168,7 +171,7 @@ pub(super) async fn user_of_link(context: &Context<'_>, secret: &str) -> Result<
 }
 
 parameters! {
-    /// Names the account of a password link, so that its page can greet the person.
+    /// Shows the account that a password link belongs to, so that the web app can greet the person.
     pub(super) struct CheckLink {}
 }
 

@@ -39,7 +39,7 @@ pub fn small_picture(content: Vec<u8>) -> Result<Picture, ApiError> {
     Ok(Picture { kind, content: Packed(content) })
 }
 
-/// Browsers keep the answer, so another picture needs another path.
+/// Browsers keep the response, so another picture needs another path.
 pub(super) fn response(Picture { kind, content }: Picture) -> HttpResponse {
     HttpResponse::Ok()
         .insert_header((CACHE_CONTROL, "private, max-age=31536000, immutable"))
@@ -48,7 +48,7 @@ pub(super) fn response(Picture { kind, content }: Picture) -> HttpResponse {
         .body(content.0)
 }
 
-/// The part of a picture's address that changes with the picture. The server ignores it.
+/// The part of a picture's URL that changes with the picture. The server ignores it.
 pub(super) struct Version;
 
 impl Value for Version {
@@ -80,11 +80,14 @@ impl Body for SmallPicture {
 
 parameters! {
     /// Sets the caller's profile picture: a PNG, JPEG, WebP or GIF of up to 128 KiB and 1,024 pixels a side.
+    ///
+    /// The picture is stored unchanged. It does not count towards `files.max_bytes`, and retention does not remove it.
+    /// Backups include it, and exports do not.
     pub(super) struct Set {}
 
     /// Removes a profile picture. Only an admin removes that of another user.
     pub(super) struct Remove {
-        /// The user's handle.
+        /// The username.
         handle: UserName,
     }
 

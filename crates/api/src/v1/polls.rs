@@ -20,7 +20,7 @@ pub(super) fn routes() -> Vec<Route> {
 #[derive(Deserialize, Serialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct OwnVote {
-    /// The places of the chosen options, counted from 0. Empty for no vote.
+    /// The indexes of the chosen options, counted from 0. Empty for no vote.
     options: Vec<usize>,
 }
 
@@ -49,7 +49,7 @@ impl Endpoint for GetVote {
 }
 
 parameters! {
-    /// Replaces the caller's vote in a poll. An empty list takes it back. Repeating this is no error.
+    /// Replaces the caller's vote in a poll. An empty list withdraws it. Repeating the request is not an error.
     pub(super) struct SetVote {
         /// The id of the poll's message.
         id: Timestamp,
@@ -82,7 +82,7 @@ parameters! {
     pub(super) struct ListVoters {
         /// The id of the poll's message.
         id: Timestamp,
-        /// The most voters on the page.
+        /// The maximum number of voters on the page.
         limit: Limit,
         /// The `next` of the previous page.
         cursor: Cursor,
@@ -92,7 +92,7 @@ parameters! {
 #[derive(Serialize, ToSchema)]
 struct PollVoter<'a> {
     user: &'a str,
-    /// The places of the chosen options, counted from 0.
+    /// The indexes of the chosen options, counted from 0.
     options: Vec<usize>,
 }
 
@@ -126,7 +126,7 @@ impl Endpoint for ListVoters {
 }
 
 parameters! {
-    /// Closes a poll for good. It needs the author or an admin. Repeating this is no error.
+    /// Closes a poll permanently. It needs the author or an admin. Repeating the request is not an error.
     pub(super) struct Close {
         /// The id of the poll's message.
         id: Timestamp,

@@ -1,4 +1,4 @@
-//! The caller's pause, quiet hours, keywords, language, and wish for mails. `GET /v1/session` shows them.
+//! The caller's notification pause, quiet hours, keywords, language and email preference. `GET /v1/session` shows them.
 
 use actix_web::http::Method;
 use lockstep_chat::{AccountAttribute, Invalid, KEYWORDS_MAX, Label, ReadAccess, SetAccountAttribute};
@@ -31,17 +31,19 @@ pub(super) struct PreferencesPatch {
     #[serde(default, deserialize_with = "present")]
     #[schema(value_type = Option<QuietDaysJson>)]
     quiet_days: Option<Option<QuietDaysJson>>,
-    /// Up to 50 words or phrases of 2 to 80 characters. They match whole words, in any case.
+    /// Up to 50 words or phrases of 2 to 80 characters. They match whole words, ignoring case and accents. Their inbox
+    /// items arrive shortly after the post, and not for edits or in muted channels. One message reaches at most 1,000
+    /// people through keywords.
     #[serde(default, deserialize_with = "present")]
     #[schema(value_type = Option<Vec<String>>)]
     keywords: Option<Option<Vec<String>>>,
-    /// Whether missed messages are mailed.
+    /// Whether missed messages are sent by email.
     missed_mail: Option<bool>,
-    /// The language of the page, of pushes and of mails, such as `de`.
+    /// The language of the web app, of pushes and of emails, such as `de`.
     #[serde(default, deserialize_with = "present")]
     #[schema(value_type = Option<String>)]
     language: Option<Option<String>>,
-    /// Pushes and mails have it while `language` is not set. The page sends it.
+    /// The language of push notifications and emails while `language` is not set. The web app sends it.
     #[serde(default, deserialize_with = "present")]
     #[schema(value_type = Option<String>)]
     browser_language: Option<Option<String>>,

@@ -14,11 +14,11 @@ parameters! {
     pub(super) struct GetPicture {
         /// The message's id.
         id: Timestamp,
-        /// It changes with the picture, so that clients may keep the answer.
+        /// It changes with the picture, so that clients may keep the response.
         v: Option<Version>,
     }
 
-    /// Removes the link preview of a message for good. Only the author and admins may.
+    /// Removes the link preview of a message permanently. Only the author and admins may do this.
     pub(super) struct Remove {
         /// The message's id.
         id: Timestamp,

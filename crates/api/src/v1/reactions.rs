@@ -9,7 +9,10 @@ use lockstep_gateway::error::Code;
 use lockstep_protocol::ids::Timestamp;
 
 parameters! {
-    /// Adds the caller's reaction to a message. Repeating this is no error.
+    /// Adds the caller's reaction to a message. Repeating the request is not an error.
+    ///
+    /// A name has up to 80 bytes of letters in any script, digits and `_+-`, and is stored in lower case and NFC.
+    /// `:tada:` means `tada`, and the emoji character itself is refused. Write `+1` as `%2B1`.
     pub(super) struct AddReaction {
         /// The message's id.
         id: Timestamp,
@@ -33,7 +36,7 @@ impl Endpoint for AddReaction {
 }
 
 parameters! {
-    /// Removes the caller's reaction from a message. Repeating this is no error.
+    /// Removes the caller's reaction from a message. Repeating the request is not an error.
     pub(super) struct RemoveReaction {
         /// The message's id.
         id: Timestamp,

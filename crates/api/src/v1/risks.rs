@@ -28,7 +28,7 @@ impl Value for RiskId {
 
 #[derive(Serialize, Deserialize, ToSchema)]
 pub struct RiskList {
-    /// The gravest first. A trial has none.
+    /// The most serious first. A server that listens only on localhost has none.
     pub risks: Vec<Risk>,
 }
 
@@ -39,7 +39,7 @@ async fn list(context: &Context<'_>) -> Result<RiskList, ApiError> {
     Ok(RiskList { risks: risks::read(&api.service, &stored, api.file_limits.own).await? })
 }
 
-/// A risk that has just ended is no error. The answer lacks it.
+/// A risk that has just ended is not an error. The response lacks it.
 async fn set_accepted(context: &Context<'_>, RiskId(id): RiskId, is_accepted: bool) -> Result<RiskList, ApiError> {
     let mut list = list(context).await?;
     let changes = |risk: &&mut Risk| risk.id == id.as_str() && risk.accepted_by.is_some() != is_accepted;
@@ -58,7 +58,7 @@ async fn set_accepted(context: &Context<'_>, RiskId(id): RiskId, is_accepted: bo
 }
 
 parameters! {
-    /// Lists the risks: things that work today, and will hurt on a bad day.
+    /// Lists the risks, which are conditions that do no harm now but could cause an outage or a loss later.
     pub(super) struct List {}
 
     /// Accepts a risk until its cause is gone. `lockstep status` then only counts it.
@@ -67,7 +67,7 @@ parameters! {
         risk: RiskId,
     }
 
-    /// Takes the acceptance of a risk back.
+    /// Withdraws the acceptance of a risk.
     pub(super) struct Reopen {
         /// The risk's id.
         risk: RiskId,

@@ -89,6 +89,20 @@ impl Value for Sort {
 
 parameters! {
     /// Finds messages in all conversations that the caller may read. By default, the newest come first.
+    ///
+    /// A message must contain all words. Case and accents are ignored, a word also matches as a prefix, and in scripts
+    /// without spaces it matches anywhere. Punctuation around a word and `*` are ignored unless the word is quoted.
+    /// `OR` binds only its two neighbours. A minus excludes a term only if a letter or a quote follows it and the query
+    /// has another term. A filter with an ambiguous name is refused, and so are Slack's `has:reaction` and `is:dm`.
+    /// Months are in English.
+    ///
+    /// The search covers the text without markup, link targets, the names of mentioned people, forwarded copies, poll
+    /// options and file names. It also covers the first 128 KiB of each text file, and at most 256 KiB for each
+    /// message. It reads UTF-8, and UTF-16 with a byte order mark, and guesses older encodings such as Windows-1252. A
+    /// message is found as soon as its post has succeeded. Deleted texts and earlier versions are not found.
+    ///
+    /// Repeat `words`, `sort` and `language` with each cursor. Each request does a bounded amount of work, so pages are
+    /// often short while the index is being built.
     pub(super) struct Search {
         /// The words to find. It also takes `"a phrase"`, `one OR other`, `-word`, `from:`, `in:`, `before:`, `after:`, `on:` and `during:`.
         /// Further filters are `has:file`, `has:link`, `has:pin`, `is:thread`, `is:saved` and `to:me`.

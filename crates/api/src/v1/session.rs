@@ -1,9 +1,10 @@
-//! Sign-in. Scripts cannot add headers to a web socket, so a browser identifies its user with a cookie.
+//! Sign-in. Scripts cannot add headers to a WebSocket, so a browser identifies its user with a cookie.
 //!
-//! In an open cluster the cookie holds an unverified handle. After a sign-in with a password, in any cluster, it holds
-//! a token for this browser.
+//! In a cluster without accounts, the cookie holds an unverified username. After a sign-in with a password, in any
+//! cluster, it holds a token for this browser.
 //!
-//! Not here: passwords (`passwords.rs`), the cookies (`http/cookies.rs`), and the end of a session (`service/tokens.rs`).
+//! Not here: passwords (`passwords.rs`), the cookies (`http/cookies.rs`), and the expiry of a session
+//! (`service/tokens.rs`).
 
 use super::sign_in;
 use super::sign_in::gate::{Offered, Pass, require_passwords};
@@ -29,8 +30,8 @@ use std::ops::Not;
 use std::sync::atomic::Ordering;
 use utoipa::ToSchema;
 
-/// None if the cluster gives no answer in time, or fails with an error other than `Unauthenticated`. The page must also
-/// open while there is no primary.
+/// None if the cluster gives no response in time, or fails with an error other than `Unauthenticated`. The web app must
+/// also open while there is no primary.
 async fn access(context: &Context<'_>, caller: &Caller<'_>) -> Result<Option<Access>, ApiError> {
     match context.api.service.while_fit(context.api.service.read(caller.attach_if_authenticated(ReadAccess)?)).await {
         Some(Err(failure)) if failure.is_unauthenticated() => Err(failure.into()),
@@ -52,8 +53,17 @@ async fn has_on_call(context: &Context<'_>) -> bool {
 }
 
 parameters! {
-    /// Shows who the caller is, and whether the cluster is closed. An invalid token counts as none.
-    /// With the header `Lockstep-Arrival`, the request waits for its turn while many people arrive.
+    /// Shows who the caller is, and whether sign-in is required. An invalid token counts as no token.
+    ///
+    /// When many people open the web app at once, the gateway admits them in groups. To join the queue, send
+    /// `Lockstep-Arrival: first` on the first request, and omit the header after a 200. The status 429 with
+    /// `wait_your_turn` means that the request was not admitted within 500 ms (10 s for `again`), or, with
+    /// `Retry-After: 5`, that the queue is full. Repeat the request with `Lockstep-Arrival: again`: at once if `first`
+    /// got `Retry-After: 1`, and otherwise after `Retry-After` plus a random 0 to 50%. The user keeps their place for
+    /// 60 s after each request.
+    ///
+    /// Requests without the header, without a valid sign-in, or on a WebSocket pass at once. So do all requests while
+    /// the gateway shuts down, cannot reach the primary, or is excluded for being slow.
     pub(super) struct GetSession {}
 }
 
@@ -67,18 +77,18 @@ pub(super) struct Session<'a> {
     admin: bool,
     /// Whether the user may edit and delete messages.
     edits: bool,
-    /// `open` or `closed`.
+    /// `closed` if sign-in is required, and otherwise `open`.
     cluster: &'a str,
-    /// Whether the cluster is open to other machines.
+    /// Whether other machines can use the cluster without signing in.
     #[serde(skip_serializing_if = "Not::not")]
     exposed: bool,
     /// The team's name, also before the sign-in.
     #[serde(skip_serializing_if = "Option::is_none")]
     team: Option<&'a str>,
-    /// Whether this gateway sends mail.
+    /// Whether this gateway sends email.
     #[serde(skip_serializing_if = "Not::not")]
     mail: bool,
-    /// Whether the machines have names of their own. `POST /v1/session/tickets` lists them.
+    /// Whether the machines have host names of their own. `POST /v1/session/tickets` lists them.
     #[serde(skip_serializing_if = "Not::not")]
     machine_names: bool,
     /// Whether the caller can use `GET /v1/me/changes` and `PUT /v1/me/read`.
@@ -87,10 +97,10 @@ pub(super) struct Session<'a> {
     /// Whether an on-call team exists.
     #[serde(skip_serializing_if = "Not::not")]
     on_call: bool,
-    /// Left out if the team has only passwords, and requires no second factor.
+    /// Absent if the team has only passwords, and does not require two-factor authentication.
     #[serde(skip_serializing_if = "Option::is_none")]
     sign_in: Option<RulesJson>,
-    /// The name that the team's passkeys belong to. Left out where they cannot work.
+    /// The host name that the team's passkeys belong to. Absent where they cannot work.
     #[serde(skip_serializing_if = "Option::is_none")]
     passkey_host: Option<String>,
     #[serde(flatten)]
@@ -105,7 +115,7 @@ impl<'a> Session<'a> {
         // Without a primary the account is unknown, so a caller with a proof is assumed to have one.
         let has_account = account.is_some() || (access.is_none() && caller.proof != Proof::Claimed);
         let mut attributes: AttributesJson = profile.map(|profile| (&profile.attributes).into()).unwrap_or_default();
-        // An imported user of a sign-in proxy gets these mails only after asking for them.
+        // An imported user of a sign-in proxy gets these emails only after asking for them.
         if profile.is_some_and(|one| one.attributes.email.is_some() && !one.account.was_used()) {
             attributes.missed_mail.get_or_insert(false);
         }
@@ -157,7 +167,7 @@ impl Endpoint for GetSession {
 #[derive(Serialize, ToSchema)]
 pub(super) struct SignedIn<'a> {
     user: Option<&'a str>,
-    /// The recovery codes of a second factor that this request has set up. They are shown only now.
+    /// The recovery codes, if this request has set up two-factor authentication. They are shown only once.
     #[serde(skip_serializing_if = "Option::is_none")]
     recovery_codes: Option<Vec<String>>,
 }
@@ -171,18 +181,32 @@ where
 }
 
 parameters! {
-    /// Signs a browser in. The answer sets a cookie.
+    /// Signs a browser in. The response sets a cookie.
+    ///
+    /// Wrong passwords cause pauses that double from 2 s to a minute. A correct password resets the count for this user
+    /// and IP address. The password or link is checked before the one-time code, and `code_needed`, `wrong_code` and
+    /// `second_factor_needed` change nothing.
+    ///
+    /// One-time codes follow RFC 6238 (SHA-1, six digits, 30 s), and the previous and the next code are accepted too. A
+    /// code works once in the whole cluster, and invalidates earlier ones. Five wrong codes in a row block codes for a
+    /// minute, and each further one doubles the pause, up to a day. A recovery code lifts the block.
+    ///
+    /// A session expires after 30 days without a request (`sessions.idle_hours`), or a year after the sign-in
+    /// (`sessions.lifetime_hours`). Requests on a WebSocket count, but an open stream does not. A session is revoked by
+    /// a sign-out, another sign-in in the same browser, a new password or the user's removal, and when it is the oldest
+    /// of more than 50.
     pub(super) struct SignIn {}
 }
 
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Credentials {
-    /// With a password, also the account's e-mail address, or its login of LDAP.
+    /// The username. With a password, the account's email address or LDAP login works too. `Ada` signs in as `ada`,
+    /// unless an account `Ada` has a password.
     handle: String,
-    /// An open cluster also believes a handle without a password.
+    /// A cluster without accounts also accepts a username without a password.
     password: Option<String>,
-    /// A one-time code or a recovery code, if the account has a second factor.
+    /// A one-time code or a recovery code, if the account uses two-factor authentication.
     one_time_code: Option<String>,
     /// After `second_factor_needed`: the new secret that `one_time_code` belongs to.
     factor_secret: Option<String>,
@@ -248,7 +272,7 @@ where
     Ok(Reply::of(&answer)?.with_cookies(cookies::set(context.api, Identity::Token(&token))))
 }
 
-/// Replaces the browser's session, without any check. Returns the new token and its id.
+/// Replaces the browser session, without any check. Returns the new token and its id.
 pub(super) async fn create(
     context: &Context<'_>,
     request: &HttpRequest,
@@ -268,7 +292,7 @@ pub(super) async fn end_former(context: &Context<'_>, request: &HttpRequest, use
 }
 
 /// Revoking the old session would stop on-call pushes to this browser. So the device is first detached from that
-/// session, and the page adds it to the new one.
+/// session, and the web app adds it to the new one.
 async fn keep_ringing(context: &Context<'_>, request: &HttpRequest, user: &UserName) -> Result<(), ApiError> {
     let service = &context.api.service;
     let Some(hash) = caller::cookie_token(context.api, request.headers()) else { return Ok(()) };
@@ -311,7 +335,7 @@ impl Endpoint for SignOut {
     }
 }
 
-/// Revokes the session in the request's cookie. An ended session is revoked, too: the clock may be wrong.
+/// Revokes the session in the request's cookie. An expired session is revoked, too: the clock may be wrong.
 async fn revoke_session(context: &Context<'_>, request: &HttpRequest) -> Result<(), ApiError> {
     let Some(hash) = caller::cookie_token(context.api, request.headers()) else { return Ok(()) };
     let revoked = async {

@@ -26,7 +26,7 @@ parameters! {
 #[serde(deny_unknown_fields)]
 #[schema(as = SidebarSection)]
 struct SectionJson {
-    /// The client chooses it. The page has the sections `favourites`, `channels` and `direct`.
+    /// The client chooses it. The web app has the sections `favourites`, `channels` and `direct`.
     id: String,
     /// Null for a section that the client names itself.
     name: Option<String>,
@@ -41,7 +41,7 @@ struct SectionJson {
 #[serde(deny_unknown_fields)]
 #[schema(as = Sidebar)]
 pub(super) struct SidebarJson {
-    /// At most 50, with 2,000 conversations. A conversation stands in one section only.
+    /// At most 50, with 2,000 conversations. A conversation is in one section only.
     sections: Vec<SectionJson>,
     /// Null before the first write. A write sends the one that it has read.
     revision: Option<String>,

@@ -1,6 +1,6 @@
 //! Presence and "is typing". Nothing here is stored.
 //!
-//! Both need a proof. In an open cluster, invented names could fill the memory of all gateways.
+//! Both need a proof. In a cluster without accounts, invented names could fill the memory of all gateways.
 
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{ChannelName, Invalid, ReadKnownPeople, UserName};
@@ -16,7 +16,8 @@ use utoipa::ToSchema;
 const PEOPLE_MAX: usize = 200;
 
 parameters! {
-    /// Says whether the user is active at a client, and which signals the client shows. Repeat it every 30 s.
+    /// Reports whether the user is active at a client, and which signals the client shows. Repeat it every 30 s. The
+    /// user counts as active for 75 s, or until the client's stream closes.
     pub(super) struct SetClient {
         /// An id that the client has chosen. Its stream has the same one in `signals`.
         client: ClientId,
@@ -41,7 +42,7 @@ pub(super) struct ClientState {
     lasting: bool,
     /// The key of the conversation for whose typing the stream gets signals.
     channel: Option<String>,
-    /// Up to 200 handles, for whose presence the stream gets signals.
+    /// Up to 200 usernames, for whose presence the stream gets signals.
     #[serde(default)]
     pub(super) people: Vec<String>,
 }
@@ -55,7 +56,7 @@ impl ClientState {
         if self.people.len() > PEOPLE_MAX {
             return Err(Invalid::new(
                 "people",
-                format!("has {PEOPLE_MAX} handles at most; name only those on the screen"),
+                format!("must have at most {PEOPLE_MAX} usernames; name only those on the screen"),
             )
             .into());
         }
@@ -73,7 +74,7 @@ impl ClientState {
 pub(super) struct Presence {
     /// Those of `people` who are active now.
     active: Vec<String>,
-    /// The state is a lasting one, so repeat it only every 4 minutes.
+    /// Whether the state holds for 6 minutes. If so, repeat it only every 4 minutes.
     #[serde(skip_serializing_if = "Not::not")]
     lasting: bool,
 }

@@ -1,11 +1,12 @@
-//! `GET /v1/socket`: a web socket that carries events to the client, and the client's requests to the cluster.
+//! `GET /v1/socket`: a WebSocket that carries events to the client, and the client's requests to the cluster.
 //!
 //! The client numbers its requests. Many can be in flight, and each is answered under its number as soon as it is done.
-//! So one connection does the work of many HTTP connections, and one write to it carries many answers.
+//! So one connection does the work of many HTTP connections, and one write to it carries many responses.
 //!
 //! A socket with `events=false` gets no keep-alives. The acceptor closes it if its client sends no requests or pings.
 //!
-//! A client that does not read holds little memory. Both its waiting requests and their answers have a limit in bytes.
+//! A client that does not read holds little memory. Both its waiting requests and their responses have a limit in
+//! bytes.
 //!
 //! Not here: frames (`http/websocket.rs`), one request (`socket/requests.rs`), and which events come next (`events`).
 
@@ -50,10 +51,10 @@ const ITEMS_KEPT: usize = 4;
 
 type Api = web::Data<ClientApi>;
 
-/// The source of the messages that are no answers.
+/// The source of the messages that are not responses.
 enum Update {
     Events(Box<Subscription>),
-    /// A socket without events hears only of its end.
+    /// A socket without events is only notified that it must close.
     End {
         last: LocalBoxFuture<'static, StreamItem>,
         _slot: Slot,
@@ -66,14 +67,47 @@ struct Socket {
     update: Update,
     takes: Takes,
     in_flight: FuturesUnordered<LocalBoxFuture<'static, Ready>>,
-    /// The answers that became ready while the client did not read.
+    /// The responses that became ready while the client did not read.
     ready: VecDeque<Ready>,
     /// The size of the requests in `in_flight` and `ready`.
     request_bytes: usize,
 }
 
 parameters! {
-    /// Opens a web socket for events and requests.
+    /// Opens a WebSocket for events and requests.
+    ///
+    /// Every message is a JSON object. A request has `n`, `path` (with the query), and optionally `method` (default
+    /// `GET`), `key` (the idempotency key) and `body`. Other fields are refused. The response has the type `answer`,
+    /// the request's `n`, the HTTP `status` and `body`, and the headers `view`, `index`, `copies` and `retry_after`.
+    /// Responses arrive in any order. The gateway works on all posts at once, but only on 8 list reads, or 32 other
+    /// requests that return a message. A message may have 1 MiB in at most 65,536 fragments, and a `path` may have 16
+    /// KiB.
+    ///
+    /// `hello` has the position, the user, and the version of the web app in `page`. A message of the type `position`
+    /// is sent after about 5 s without an event.
+    ///
+    /// A message with exactly one of the fields `follow`, `people` and `presence` changes the socket's settings. It
+    /// counts as a request, and its value may have 48 KiB. Only a refusal gets an `answer`, without `n`, and the old
+    /// setting then stays. `hello` lists `people` and `presence` in `takes` if this socket accepts them. `follow` and
+    /// `people` need `joined=true`, and apply before your next request.
+    ///
+    /// `{"follow": ["general"]}` replaces the named channels (up to 100 keys).
+    ///
+    /// `{"people": ["ada"]}` limits `user_changed` to up to 500 users, yourself and guests (and guests who become
+    /// members, unless the socket is far behind). Null means everybody again. Skipped events are not replayed, so name
+    /// a user before you read the profile. The usernames are not checked, and a guest gets no events of people whom the
+    /// guest may not see.
+    ///
+    /// `{"presence": {...}}` takes the fields of `PUT /v1/me/clients/{client}`. It needs `signals`, and a session, a
+    /// sign-in proxy or the scope `all`. The state is always `lasting`, so repeat it every 4 minutes and on each new
+    /// socket. Once the stream has caught up, the gateway responds with
+    /// `{"type": "present", "people": [...], "active": [...]}`.
+    ///
+    /// The caller is determined at the handshake. A socket without events also accepts the scope `post`. After a
+    /// revocation, the socket refuses requests at once, and sends `signed_out` within about 5 s. A gateway that shuts
+    /// down sends `stopping`, reads no further requests, and responds to the pending ones for up to 5 s after its port
+    /// has closed. The close codes are 1001 (shutdown), 1002 (invalid frame), 1007 (invalid UTF-8), 1008 (after
+    /// `signed_out`), 1009 (message too large) and 1013 (memory limit).
     pub(super) struct Open {
         filter: Filter,
         /// `false` makes a socket that carries only requests.
@@ -81,7 +115,7 @@ parameters! {
     }
 }
 
-/// The answer that turns the connection into a web socket.
+/// The response that turns the connection into a WebSocket.
 pub(super) struct Handshake;
 
 impl RawAnswer for Handshake {}
@@ -150,7 +184,7 @@ impl Update {
     }
 }
 
-/// Polls instead of following the feed, because the feed would cost the gateway work for every write of the cluster.
+/// Polls instead of following the feed, because the feed would cost the gateway work forevery write of the cluster.
 async fn last_item(api: Api, caller: Caller<'static>) -> StreamItem {
     let signed_out = async {
         loop {
@@ -179,7 +213,7 @@ impl Socket {
         }
     }
 
-    /// Comes before the handshake's answer, so that one write carries both.
+    /// Comes before the handshake's response, so that one write carries both.
     async fn greet(&self) {
         let position = self.update.position();
         let user = &self.client.caller.user;
@@ -205,7 +239,7 @@ impl Socket {
         let mut items = Vec::new();
         loop {
             self.send_ready().await?;
-            // Most sockets are idle, and must not keep the room of their busiest moment.
+            // Most sockets are idle, and must not keep the buffer capacity of their busiest moment.
             items.shrink_to(ITEMS_KEPT);
             let is_busy = !self.in_flight.is_empty();
             let has_space = !is_busy
@@ -258,7 +292,7 @@ impl Socket {
         self.ask(text);
     }
 
-    /// A setting counts as a request, also as a use of the session. A hidden page may send nothing else.
+    /// A setting counts as a request, also as a use of the session. A hidden browser tab may send nothing else.
     async fn set(&mut self, setting: Setting<'_>) -> Result<(), ApiError> {
         self.client.count(Instant::now())?;
         let noted = pin!(self.client.site.api.service.note_use(self.client.caller.proof));
@@ -299,7 +333,8 @@ impl Socket {
     }
 }
 
-/// Lets the requests go on while a write waits for the client. Only then can they drop answers that have no room.
+/// Lets the requests continue while a write waits for the client. Only then can they drop responses that exceed the
+/// memory limit.
 async fn meanwhile<T>(
     write: impl Future<Output = T>,
     in_flight: &mut FuturesUnordered<LocalBoxFuture<'static, Ready>>,

@@ -10,7 +10,7 @@ use lockstep_gateway::error::Code;
 use lockstep_protocol::ids::Timestamp;
 
 parameters! {
-    /// Reads the starred messages of a channel, in pages.
+    /// Reads the starred messages of a channel, in pages. A page has at most 256 messages.
     pub(super) struct ChannelStars {
         /// The channel's name.
         channel: ChannelName,
@@ -34,7 +34,7 @@ impl Endpoint for ChannelStars {
 }
 
 parameters! {
-    /// Reads the messages that the caller has starred, of all channels.
+    /// Reads the messages that the caller has starred, in all channels. A page has at most 256 messages.
     pub(super) struct OwnStars {
         paging: Paging,
     }
@@ -54,7 +54,8 @@ impl Endpoint for OwnStars {
 }
 
 parameters! {
-    /// Adds the caller's star to a message. Repeating this is no error.
+    /// Adds the caller's star to a message. Repeating the request is not an error. At most 1,000 different users can
+    /// ever star one message. If two users race for the last star, one gets `aborted`.
     pub(super) struct AddStar {
         /// The message's id.
         id: Timestamp,
@@ -75,7 +76,7 @@ impl Endpoint for AddStar {
 }
 
 parameters! {
-    /// Removes the caller's star from a message. Repeating this is no error.
+    /// Removes the caller's star from a message. Repeating the request is not an error.
     pub(super) struct RemoveStar {
         /// The message's id.
         id: Timestamp,

@@ -1,4 +1,4 @@
-//! Shows admins which files take the room. `cluster/disk_json.rs` has the disks themselves.
+//! Shows admins which files use the disk space. `cluster/disk_json.rs` has the disks themselves.
 
 use actix_web::http::Method;
 use lockstep_chat::{ChannelName, FileSum, FileUsage, Label, ReadFileUsage, UserName};
@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 parameters! {
-    /// Sums up the files by channel and by person. The answer names no private conversation, and no file.
+    /// Sums up the files by channel and by person. The response names no private conversation, and no file.
     pub(super) struct GetStorage {}
 }
 

@@ -35,19 +35,22 @@ const ERRORS: &[Code] = &[
 ];
 
 parameters! {
-    /// Appends a piece to one of the caller's streamed messages, or changes its status.
+    /// Appends a chunk of text to one of the caller's streamed messages, or changes its status. An account can stream
+    /// 1,000 messages at a time.
     struct Append {
         /// The message's id.
         id: Timestamp,
     }
 
-    /// Finishes one of the caller's streamed messages. Only now are people and apps told. Repeating this is no error.
+    /// Finishes one of the caller's streamed messages. People and apps are notified only now. Repeating the request is
+    /// not an error.
     struct Finish {
         /// The message's id.
         id: Timestamp,
     }
 
-    /// Stops a streamed message of anybody, in a conversation in which the caller may write.
+    /// Stops anybody's streamed message, in a conversation in which the caller may write. A stopped or abandoned text
+    /// stays as it is, and mentions nobody.
     struct Stop {
         /// The message's id.
         id: Timestamp,
@@ -57,7 +60,7 @@ parameters! {
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 struct NewPiece {
-    /// Counts the pieces from 1 on. A piece with a number that the message has already has no effect.
+    /// The number of the chunk, counted from 1. A chunk with a number that the message already has is ignored.
     #[schema(value_type = Option<u32>, minimum = 1)]
     number: Option<NonZeroU32>,
     #[serde(default)]

@@ -20,7 +20,7 @@ parameters! {
     /// Lists the suspended accounts and tokens with the reasons, and the people who wait for an admin's confirmation.
     pub(super) struct List {}
 
-    /// Resumes suspended accounts, or opens removed ones again. One refusal does not stop the others.
+    /// Resumes suspended accounts, or reactivates removed ones. One refusal does not stop the others.
     pub(super) struct Resume {}
 
     /// Decides whether the people who wait for these accounts are their owners. It also confirms unused accounts in advance.
@@ -203,7 +203,7 @@ async fn decide_each(
 pub(super) struct Resumption {
     /// At most 200 usernames.
     handles: Vec<String>,
-    /// The caller's own password. Only a browser's session needs it.
+    /// The caller's own password. It is required only with a browser session.
     password: Option<String>,
 }
 
@@ -242,7 +242,7 @@ pub(super) struct IdentityDecision {
     handles: Vec<String>,
     /// True gives each person the account with its conversations. False keeps it closed, and the person gets a new one.
     same_person: bool,
-    /// The caller's own password. Only a browser's session needs it.
+    /// The caller's own password. It is required only with a browser session.
     password: Option<String>,
 }
 

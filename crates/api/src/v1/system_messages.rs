@@ -12,10 +12,13 @@ use utoipa::ToSchema;
 
 parameters! {
     /// Lists the changes of a channel's members, topic and privacy, and the threads that have left it, the newest first, in pages.
+    ///
+    /// System messages are not part of the history, the search, unread counts or exports, and they expire with the
+    /// channel's messages. A guest gets only the names of people whom the guest knows.
     pub(super) struct List {
         /// The channel's name.
         channel: ChannelName,
-        /// The most changes on the page. One change can have several system messages.
+        /// The maximum number of changes on the page. One change can have several system messages.
         limit: Limit,
         /// The `next` of the previous page.
         cursor: Cursor,

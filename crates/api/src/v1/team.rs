@@ -19,17 +19,17 @@ use utoipa::ToSchema;
 #[schema(as = Team)]
 pub(super) struct TeamJson {
     name: Option<String>,
-    /// The public channels that a new account is in.
+    /// The public channels that a new account joins. Archived channels are skipped, and imports do not use this list.
     default_channels: Vec<String>,
     /// Whether pushes show the author, the conversation and the text.
     push_text: bool,
-    /// The same for the mails about missed messages.
+    /// Whether the emails about missed messages show the author, the conversation and the text.
     mail_text: bool,
     /// Whether the server fetches a preview for links.
     link_previews: bool,
-    /// `off`, `built_in`, or the address of another service.
+    /// `off`, `built_in`, or the URL of another service.
     calls: String,
-    /// The assistants that people may connect: `off`, `all`, or hosts with commas between them.
+    /// The assistants that people may connect: `off`, `all`, or hosts, separated by commas.
     assistants: String,
     /// Whether members may create webhooks for their channels.
     member_webhooks: bool,
@@ -89,15 +89,15 @@ pub(super) struct TeamPatch {
     default_channels: Option<Vec<String>>,
     /// With false, a push says only that a message came.
     push_text: Option<bool>,
-    /// With false, a mail says only that messages came.
+    /// With false, an email says only that messages came.
     mail_text: Option<bool>,
     /// With true, the server requests the pages that people link to.
     link_previews: Option<bool>,
-    /// `off`, `built_in`, or an https address in which `{room}` stands for a random name.
+    /// `off`, `built_in`, or an HTTPS URL in which `{room}` stands for a random name.
     calls: Option<String>,
-    /// `off`, `all`, or up to 50 hosts with commas between them. `localhost` stands for programs on a person's computer.
+    /// `off`, `all`, or up to 50 hosts, separated by commas. `localhost` stands for programs on a person's computer.
     assistants: Option<String>,
-    /// With true, members may create webhooks for their channels. With false, their existing ones go on posting.
+    /// With true, members may create webhooks for their channels. With false, their existing ones keep posting.
     member_webhooks: Option<bool>,
 }
 
@@ -112,7 +112,7 @@ fn default_channels(all: &[String]) -> Result<TeamChange, ApiError> {
 
 fn assistants(text: &str) -> Result<AssistantPolicy, Invalid> {
     const HOSTS_MAX: usize = 50;
-    // People paste whole addresses, too.
+    // People paste whole URLs, too.
     let host = |word: &str| {
         let url = Url::parse(&if word.contains("://") { word.to_owned() } else { format!("https://{word}") }).ok()?;
         let is_name =

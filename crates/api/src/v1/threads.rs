@@ -22,6 +22,17 @@ parameters! {
 
     /// Moves a message with all its replies to another channel. The messages get new ids, and keep their authors and times.
     /// The author may do that until somebody else has replied. After that, it needs the channel's creator or an admin.
+    ///
+    /// The move is one transaction. Its limit is 1,000 replies, and about 4 MiB of texts, preview pictures, stars,
+    /// votes and mentions. Both channels get `messages_moved`, and there is no `message_posted`. Earlier events of
+    /// these messages that were not delivered yet are dropped. The messages are unread in the new channel, and inbox
+    /// items that were done stay done. A program that acts only on new messages should skip those with `moved_from`.
+    ///
+    /// A former id keeps working, also in Slack's API, for those who may read the new channel. A reply must name the
+    /// new channel. A thread's read position and a further move need the new id.
+    ///
+    /// Retention counts from `posted_at`. A repeated import does not update moved messages, and posts later replies in
+    /// the original channel. Restoring an earlier backup puts the thread back.
     pub(super) struct Move {
         /// The id of the thread's first message.
         id: Timestamp,

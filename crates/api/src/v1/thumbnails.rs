@@ -81,7 +81,7 @@ impl Endpoint for SetThumbnail {
 }
 
 parameters! {
-    /// Reads the thumbnail of an image. For a file without one, the answer is the file itself.
+    /// Reads the thumbnail of an image. For a file without one, the response is the file itself.
     pub(super) struct GetThumbnail {
         /// The file's id.
         id: FileId,

@@ -85,19 +85,20 @@ impl Endpoint for ListTokens {
 }
 
 parameters! {
-    /// Creates a token for a program. A person needs a browser's session for it, and only a bot can use a token.
+    /// Creates a token for a program. A person must call this with a browser session. Only a bot may call it with a
+    /// token.
     pub(super) struct Create {}
 }
 
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct NewToken {
-    /// Tells the caller's tokens apart.
+    /// A name that distinguishes the caller's tokens.
     #[schema(min_length = 1, max_length = 80)]
     name: String,
     /// `all` (the default), `read` or `post`.
     scope: Option<String>,
-    /// The caller's own password. Only a browser's session needs it.
+    /// The caller's own password. It is required only with a browser session.
     password: Option<String>,
 }
 
@@ -108,7 +109,7 @@ impl JsonBody for NewToken {
 #[derive(Serialize, ToSchema)]
 pub(super) struct CreatedToken {
     id: Id,
-    /// The secret. It is null in the answer to a repeated request: revoke this token, and create another one.
+    /// The secret. It is null in the response to a repeated request: revoke this token, and create another one.
     token: Option<String>,
 }
 

@@ -14,7 +14,8 @@ use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
 parameters! {
-    /// Notes that the caller has read a channel up to a message. The gateway may store this up to 10 s later.
+    /// Records that the caller has read a channel up to a message. The gateway may store the position up to 10 s later,
+    /// and it is lost if the gateway dies before that.
     pub(super) struct SetRead {
         /// The channel's name.
         channel: ChannelName,
@@ -49,14 +50,14 @@ fn reader(context: &Context<'_>) -> Result<Caller, ApiError> {
 }
 
 parameters! {
-    /// Stores how far the caller has read several channels. The answer comes after the write, which may wait 10 s.
+    /// Stores how far the caller has read several channels. The response comes after the write, which may wait 10 s.
     pub(super) struct SetPositions {}
 }
 
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct NewPositions {
-    /// Each channel at most once.
+    /// Up to 1,000 positions, with each channel at most once.
     #[schema(min_items = 1, max_items = 1000)]
     positions: Vec<NewPosition>,
 }
@@ -85,7 +86,8 @@ struct RevisedPosition {
     channel: String,
     /// The stored position. It differs from the request if that lay in the future, or if a later request has replaced it.
     read: Id,
-    /// Of two positions, the one with the higher revision is the newer. Null for an unchanged one from before cluster version 12.
+    /// Of two positions, the one with the higher revision is the newer. Null for an unchanged one from before cluster
+    /// version 12. A restore can lower it.
     read_revision: Option<Id>,
 }
 

@@ -30,7 +30,7 @@ use utoipa::ToSchema;
 use utoipa::openapi::Required;
 use utoipa::openapi::request_body::{RequestBody, RequestBodyBuilder};
 
-/// The most attempts of one step while its outcome is unknown.
+/// The maximum number of attempts of one step while its outcome is unknown.
 const TRIES_MAX: u32 = 5;
 /// How often an upload begins again under one idempotency key.
 const RESTARTS_MAX: u32 = 20;
@@ -74,6 +74,20 @@ pub(super) fn bytes_body() -> RequestBody {
 parameters! {
     /// Uploads a file for a later message. The body is the file, or a form with the file as its only field, and may have
     /// `Content-Encoding: gzip`. `Content-Type` gives the file's type. `GET /v1/limits` gives the largest size.
+    ///
+    /// Encodings other than gzip get 415. Thumbnails, profile pictures and emoji accept the same forms of body. A file
+    /// has at least 1 byte, and belongs to one message, in the channel of its upload. Folders and text direction marks
+    /// are removed from its name. After a failure, repeat the request with the same `Idempotency-Key` at any gateway to
+    /// get the same file.
+    ///
+    /// Common audio and video formats keep their type, which follows from the name's extension if there is no
+    /// `Content-Type`. Apart from these and images, files are served as `application/octet-stream`. The web app shows
+    /// an audio file with a name such as `Voice message (0m19s).m4a` as a voice message. The uploader makes the
+    /// thumbnail, so images from programs and imports have none unless one is uploaded.
+    ///
+    /// An incomplete upload is removed after 30 minutes, and one without a message after a day. A user keeps at most
+    /// 1,000 unused uploads. Together they may have 200 MiB, or 20 times the largest if that is more, but never more
+    /// than a quarter of `files.max_bytes`. A further upload removes the oldest, and the newest always stays.
     pub(super) struct Upload {
         /// The channel's name.
         channel: ChannelName,

@@ -68,9 +68,9 @@ impl<'a> From<&'a AccountPage> for UserList<'a> {
 }
 
 parameters! {
-    /// Lists the accounts by handle.
+    /// Lists the accounts by username.
     pub(super) struct ListUsers {
-        /// The most accounts on the page.
+        /// The maximum number of accounts on the page.
         limit: Limit,
         /// The `next` of the previous page.
         cursor: Cursor,
@@ -89,7 +89,7 @@ impl Endpoint for ListUsers {
 }
 
 parameters! {
-    /// Adds an account. The answer has the link at which the user sets a password.
+    /// Adds an account. The response has the link at which the user sets a password.
     pub(super) struct Add {}
 }
 
@@ -100,12 +100,12 @@ pub(super) struct NewUser {
     handle: String,
     #[serde(default)]
     admin: bool,
-    /// Accepts 1 to 80 visible ASCII characters as the handle, for a user who posted before the cluster had accounts.
+    /// Accepts 1 to 80 visible ASCII characters as the username, for a user who posted before the cluster had accounts.
     #[serde(default)]
     earlier: bool,
-    /// The link is mailed to this address. The user confirms it after setting a password.
+    /// The link is sent to this email address. The user confirms it after setting a password.
     email: Option<String>,
-    /// The caller's own password. Only a browser's session needs it.
+    /// The caller's own password. It is required only with a browser session.
     password: Option<String>,
 }
 
@@ -134,9 +134,9 @@ impl Endpoint for Add {
 }
 
 parameters! {
-    /// Makes a new link at which a user sets a password. A suspended or removed user must be brought back first.
+    /// Creates a new link at which a user sets a password. A suspended or removed user must be reactivated first.
     pub(super) struct Link {
-        /// The user's handle.
+        /// The username.
         handle: UserName,
     }
 }
@@ -144,12 +144,12 @@ parameters! {
 #[derive(Default, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Confirmation {
-    /// Whether the link is also mailed to the account's address.
+    /// Whether the link is also sent to the account's email address.
     #[serde(default)]
     mail: bool,
-    /// Mails the link to this address instead. Only for an account that nobody has used.
+    /// Sends the link to this email address instead. Only for an account that nobody has used.
     email: Option<String>,
-    /// The caller's own password. Only a browser's session needs it.
+    /// The caller's own password. It is required only with a browser session.
     password: Option<String>,
 }
 
@@ -177,9 +177,9 @@ impl Endpoint for Link {
 }
 
 parameters! {
-    /// Ends the access of a user, and an admin's role. It blocks a person whom the company's directory manages.
+    /// Revokes a user's access and admin role. It blocks a person whom the company's directory manages.
     pub(super) struct Disable {
-        /// The user's handle.
+        /// The username.
         handle: UserName,
     }
 }
@@ -215,7 +215,7 @@ pub(super) struct UserPatch {
     #[serde(default, deserialize_with = "present")]
     #[schema(value_type = Option<String>, max_length = 80)]
     status: Option<Option<String>>,
-    /// Only with `status`: the time at which it ends.
+    /// Only with `status`: the time at which it expires.
     #[schema(format = DateTime)]
     status_until: Option<String>,
     /// A job title. Null or an empty text removes it.
@@ -232,7 +232,7 @@ pub(super) struct UserPatch {
     #[serde(default, deserialize_with = "present")]
     #[schema(value_type = Option<KindJson>)]
     kind: Option<Option<KindJson>>,
-    /// The caller's own password. A browser's session needs it to make an admin.
+    /// The caller's own password. A browser session needs it to make an admin.
     password: Option<String>,
 }
 
@@ -296,7 +296,7 @@ async fn change(context: &Context<'_>, user: UserName, patch: UserPatch) -> Resu
 parameters! {
     /// Changes one property of an account.
     pub(super) struct Change {
-        /// The user's handle.
+        /// The username.
         handle: UserName,
     }
 }

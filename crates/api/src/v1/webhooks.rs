@@ -28,7 +28,7 @@ struct WebhookJson<'a> {
     user: &'a str,
     channel: &'a str,
     created_at: Instant,
-    /// The user who got its address. Null for a webhook from before release 0.4.0, or of the user's own account.
+    /// The user who got its URL. Null for a webhook from before release 0.4.0, or of the user's own account.
     created_by: Option<&'a str>,
     /// The last use, to about an hour.
     used_at: Option<Instant>,
@@ -62,18 +62,21 @@ pub(super) struct WebhookList<'a> {
 }
 
 parameters! {
-    /// Lists the webhooks of all users without their addresses, the newest first.
+    /// Lists the webhooks of all users without their URLs, the newest first.
     pub(super) struct ListWebhooks {
-        /// The most webhooks on the page.
+        /// The maximum number of webhooks on the page.
         limit: Limit,
         /// The `next` of the previous page.
         cursor: Cursor,
     }
 
     /// Creates a webhook that posts as the account `webhook`. This account joins a private channel of the caller.
+    /// Nobody can choose the username `webhook` or sign in to that account, and it gets no email about messages.
     pub(super) struct Create {}
 
-    /// Sets the secret with which a code host signs. The webhook then refuses all other requests.
+    /// Sets the secret with which a code host signs its requests. The webhook then refuses all other requests, and
+    /// takes no fields from the query, which no signature covers. The change applies at once, and is recorded in the
+    /// audit log.
     pub(super) struct SetSecret {
         /// The webhook's id.
         id: TokenId,
@@ -81,7 +84,7 @@ parameters! {
         user: UserName,
     }
 
-    /// Removes the secret of a webhook. Its address is then enough to post.
+    /// Removes the secret of a webhook. Its URL is then enough to post.
     pub(super) struct RemoveSecret {
         /// The webhook's id.
         id: TokenId,
@@ -127,7 +130,7 @@ impl Endpoint for ListWebhooks {
 pub(super) struct NewWebhook {
     /// An existing channel. A message may name another public one.
     channel: String,
-    /// The caller's own password. Only a browser's session needs it.
+    /// The caller's own password. It is required only with a browser session.
     password: Option<String>,
 }
 
@@ -140,7 +143,7 @@ pub(super) struct CreatedWebhook {
     id: Id,
     user: String,
     channel: String,
-    /// The secret address. It is null in the answer to a repeated request: revoke this webhook, and create another one.
+    /// The secret URL. It is null in the response to a repeated request: revoke this webhook, and create another one.
     url: Option<String>,
 }
 
@@ -196,7 +199,7 @@ pub(super) async fn create(
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct NewWebhookSecret {
-    /// One line of 1 to 256 bytes. No answer shows it again.
+    /// One line of 1 to 256 bytes. No response shows it again.
     secret: String,
 }
 

@@ -14,9 +14,10 @@ parameters! {
     /// Lists the people whom the company's directory has suspended, with the access that they keep for a week.
     pub(super) struct List {}
 
-    /// Resumes a suspended user, or opens a removed account again. The company's directory must not list the user as inactive.
+    /// Resumes a suspended user, or reactivates a removed account. The company's directory must not list the user as
+    /// inactive.
     pub(super) struct Return {
-        /// The user's handle.
+        /// The username.
         handle: UserName,
     }
 }
@@ -25,7 +26,7 @@ parameters! {
 #[schema(as = WithheldAccess)]
 struct AccessJson<'a> {
     handle: &'a str,
-    /// Then it is destroyed.
+    /// When the suspended access is destroyed.
     until: Instant,
     /// Whether the directory lists the person as active again.
     active: bool,

@@ -99,20 +99,22 @@ impl Fanout {
         self.by_topic.replace(id, &mut self.streams[id.0].topics, new);
     }
 
-    /// The stream's next range that ends after `place`. Empty if there is none.
-    pub(super) fn due(&mut self, id: StreamId, place: u64) -> Range<u64> {
+    /// The stream's next range that ends after `position`. Empty if there is none.
+    pub(super) fn due(&mut self, id: StreamId, position: u64) -> Range<u64> {
         let due = &mut self.streams[id.0].due;
-        while due.pop_front_if(|events| events.end <= place).is_some() {}
+        while due.pop_front_if(|events| events.end <= position).is_some() {}
         due.front().cloned().unwrap_or_default()
     }
 
-    /// Finds the stream's events anew, from `place` on. The buffer must still have that event.
-    pub(super) fn look_back(&mut self, id: StreamId, place: u64) {
+    /// Finds the stream's events anew, from `position` on. The buffer must still have that event.
+    pub(super) fn look_back(&mut self, id: StreamId, position: u64) {
         let (stream, mut may_have) = (&mut self.streams[id.0], [false; 4_096]);
         let slot = |topic: &u64| *topic as usize % 4_096;
         stream.topics.iter().for_each(|topic| may_have[slot(topic)] = true);
         stream.due.clear();
-        for (sequence, topic) in self.history.range(self.history.partition_point(|(sequence, _)| *sequence < place)..) {
+        for (sequence, topic) in
+            self.history.range(self.history.partition_point(|(sequence, _)| *sequence < position)..)
+        {
             if may_have[slot(topic)] && stream.topics.binary_search(topic).is_ok() {
                 stream.add_due(*sequence..sequence + 1);
             }
@@ -134,7 +136,7 @@ impl Fanout {
 
     /// Tells the streams of the events with these sequence numbers.
     pub(super) fn route<'e>(&mut self, sequences: Range<u64>, event_at: impl Fn(u64) -> Option<&'e FeedEvent>) {
-        // A topic is told once for all its events, because a busy channel may have thousands of streams.
+        // A topic is notified once for all its events, because a busy channel may have thousands of streams.
         let mut topics = HashMap::new();
         for (sequence, one) in sequences.filter_map(|sequence| Some((sequence, event_at(sequence)?))) {
             for topic in topics_of(one) {

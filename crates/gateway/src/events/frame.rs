@@ -22,7 +22,7 @@ use utoipa::ToSchema;
 /// Most events fit into a buffer of this size.
 const EVENT_BYTES: usize = 512;
 
-/// An event, for web sockets and for server-sent events.
+/// An event, for WebSockets and for server-sent events.
 #[derive(Clone, Debug)]
 pub struct Frame(Arc<(FeedEvent, OnceLock<Encoded>, usize)>);
 
@@ -42,13 +42,18 @@ pub struct EventJson<'a> {
     /// Such as `message_posted`. Ignore the types that you do not know.
     pub r#type: &'a str,
     pub at: Instant,
-    /// The user who caused the event.
+    /// The user who caused the event. For `poll_changed`, it is always the poll's author.
     #[schema(value_type = String)]
     pub user: PlainStr<'a>,
+    /// The message as it is when the event is sent, so earlier events show an edited text (in private conversations, no
+    /// text). In a private conversation it lacks `poll` or `alert` if that has changed again since.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub message: Option<MessageJson<'a>>,
+    /// With `message_posted`: true if the post created the channel.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub channel_created: bool,
+    /// For a private conversation, it has no title, topic or purpose. After `channel_removed`, you get none of the
+    /// channel's earlier events. `messages_moved` does not name the other channel.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub channel: Option<ChannelJson<'a>>,
     /// The user who was added or removed.
@@ -235,7 +240,7 @@ impl StreamItem {
         if let Self::Event(frame) | Self::ForYou(frame) = self { frame.bytes() } else { 0 }
     }
 
-    /// As a message of a web socket.
+    /// As a message of a WebSocket.
     pub fn message(&self) -> ByteString {
         match self {
             Self::Event(frame) => frame.written().json.clone(),

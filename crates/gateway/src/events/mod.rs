@@ -69,7 +69,7 @@ pub(crate) struct Shared {
     gateway: Arc<dyn GatewayHandle>,
     service: ClientService,
     state: Mutex<State>,
-    /// Changes with each answer of the feed. Only streams without a place in the buffer wait for it.
+    /// Changes with each response of the feed. Only streams without a position in the buffer wait for it.
     updates: watch::Sender<()>,
     /// The last entry that has changed somebody's rings.
     rings_changed: watch::Sender<Index>,
@@ -169,7 +169,7 @@ impl Events {
         }
     }
 
-    /// Takes a slot for a web socket without events.
+    /// Takes a slot for a WebSocket without events.
     pub fn socket_slot(&self, caller: &Caller<'_>) -> Result<Slot, ApiError> {
         self.0.slots.take(caller.client_key())
     }
@@ -248,7 +248,7 @@ impl Shared {
         Ok(Joined::new(user, *visibility, as_of, &self.people_lists))
     }
 
-    /// Queries the primary until its answer includes `entry`. A replica may report an entry just before the primary
+    /// Queries the primary until its response includes `entry`. A replica may report an entry just before the primary
     /// applies it.
     async fn ask<R: TypedRead>(&self, read: R, entry: Index) -> Result<(R::Answer, Index), ApiError> {
         let query = read.into();
@@ -283,12 +283,12 @@ impl Shared {
         Some(feed)
     }
 
-    /// Reads events for one client. The task frees its place also if the client stops reading.
+    /// Reads events for one client. The task frees its slot also if the client stops reading.
     fn fetch(self: Arc<Self>, consumer: Consumer, after: Position) -> impl Future<Output = Option<Feed>> {
         let (notify, fetched) = oneshot::channel();
         actix_rt::spawn(async move {
             let _turn = self.service.fair_queues.of_fetch(&consumer).await;
-            let _place = self.fetches.acquire().await;
+            let _permit = self.fetches.acquire().await;
             if !notify.is_closed() {
                 let _ = notify.send(self.read_feed(consumer, Some(after), Duration::ZERO).await); // The client may have gone.
             }

@@ -61,7 +61,7 @@ impl Joined {
 pub(super) struct Scope {
     wanted: Wanted,
     joined: Joined,
-    /// The people whose profiles the client wants, sorted. `None` for everybody.
+    /// The people whose profiles the client wants, sorted. `None` foreverybody.
     named_people: Option<Vec<UserName>>,
     /// Guests who have just become members. The client gets the next profile event of each, even if it has not named
     /// them.
@@ -222,8 +222,8 @@ impl Scope {
             self.has_changed = true;
         }
         // A client that was away must learn of its removal, although the list no longer has the conversation.
-        let is_told = is_removed && (self.is_joined() || self.joined.is_limited);
-        let may_see = self.joined.private.admits(one.id.index, change) || is_told;
+        let is_notified = is_removed && (self.is_joined() || self.joined.is_limited);
+        let may_see = self.joined.private.admits(one.id.index, change) || is_notified;
         let is_allowed = is_removed || restrictions.allow_event(&one.event, self.is_in_public(channel));
         if !may_see || !is_allowed || change.account().is_some() {
             return None;

@@ -58,7 +58,7 @@ pub enum StreamItem {
     Reset(Position),
     /// It has no position.
     Signal(Notice),
-    /// The answer to `Subscription::set_presence`. It has no position.
+    /// The response to `Subscription::set_presence`. It has no position.
     Present {
         people: Vec<String>,
         active: Vec<UserName>,

@@ -24,7 +24,10 @@ impl From<KindJson> for AccountKind {
     }
 }
 
-/// `team` sees all public channels. An app that is `invited`, and a `guest`, see only their own conversations.
+/// An account's access scope. `team` sees all public channels. An app that is `invited`, and a `guest`, see only their
+/// own conversations.
+///
+/// Anything outside the scope gets the same error as something that does not exist.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 #[schema(as = Reach)]
@@ -57,7 +60,7 @@ pub struct AttributesJson {
     /// A short text beside the name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub status: Option<String>,
-    /// When the status ends. After that, both fields are left out.
+    /// When the status expires. After that, both fields are left out.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub status_until: Option<Instant>,
     /// A job title.
@@ -66,10 +69,10 @@ pub struct AttributesJson {
     /// Such as `Europe/Berlin`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time_zone: Option<String>,
-    /// An account without it reaches the whole team.
+    /// The access scope. An account without it has access to the whole team.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reach: Option<ReachJson>,
-    /// When the access of a guest ends, or has ended.
+    /// When the access of a guest expires, or has expired.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ends_at: Option<Instant>,
     /// Only the user sees this field and the following ones. The time may have passed.
@@ -82,19 +85,19 @@ pub struct AttributesJson {
     /// A message with one of these words counts like a mention.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub keywords: Option<Vec<String>>,
-    /// The confirmed address.
+    /// The confirmed email address.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub email: Option<String>,
-    /// The address that waits for its confirmation.
+    /// The email address that waits for its confirmation.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub new_email: Option<String>,
-    /// Whether missed messages are mailed. The default is true.
+    /// Whether missed messages are sent by email. The default is true.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub missed_mail: Option<bool>,
     /// The language that the user has chosen, such as `de`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub language: Option<String>,
-    /// The language of pushes and mails, if the user has chosen none.
+    /// The language of pushes and emails, if the user has chosen none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub browser_language: Option<String>,
 }

@@ -91,7 +91,7 @@ impl TargetFields {
     }
 }
 
-/// Its texts come from its source. Show them as plain text.
+/// An alert. Its texts come from its source, so show them as plain text. It has at most 12 labels and 4 links.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Alert)]
 pub struct AlertJson {
@@ -100,7 +100,8 @@ pub struct AlertJson {
     pub channel: String,
     /// The key of the on-call team's group.
     pub team: String,
-    /// `firing`, `acknowledged` or `resolved`.
+    /// `firing`, `acknowledged` or `resolved`. A snoozed alert is `acknowledged`, and `silence` has the end of the
+    /// snooze.
     #[schema(value_type = String)]
     pub state: AlertStateJson,
     pub title: String,
@@ -117,20 +118,20 @@ pub struct AlertJson {
     pub opened_at: Instant,
     /// The last time that it fired.
     pub fired_at: Instant,
-    /// Grows with each step, and when the rings stop.
+    /// A counter that increases with each escalation step, and when the ringing stops.
     pub turn: u32,
     /// The people whom it rings now.
     pub ringing: Vec<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub next_step: Option<NextStep>,
-    /// Whether its policy has ended without an answer.
+    /// Whether its escalation policy has ended without an acknowledgement.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub unanswered: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub acknowledged: Option<AlertDeed>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub resolved: Option<AlertDeed>,
-    /// Send it with an answer, which then leaves later news unanswered.
+    /// Send it when you acknowledge, snooze or resolve the alert, so that the request does not cover later firings.
     pub revision: Id,
     /// The highest of its firing members: `info`, `low`, `warning`, `high` or `critical`. Without it, it counts as high.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -180,7 +181,7 @@ impl AlertSilence {
             SilenceKind::Snoozed => SilenceKindJson::Snoozed,
             SilenceKind::Paused => SilenceKindJson::Paused,
         };
-        // An acknowledgement that has left news open ends at once.
+        // An acknowledgement that does not cover a new firing expires at once.
         let acknowledged_at = alert.acknowledged.as_ref().map(|(_, at)| *at).unwrap_or_default();
         Some(Self { kind, until: Instant(silence.until.max(acknowledged_at)) })
     }
@@ -213,10 +214,10 @@ pub struct NextStep {
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct AlertDeed {
     pub at: Instant,
-    /// Left out if the source or a restore has acted.
+    /// Absent if the source or a restore has acted.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub user: Option<String>,
-    /// `page`, `push`, `ntfy`, `pushover`, `mail`, `webhook` or `api`.
+    /// The notification method: `page`, `push`, `ntfy`, `pushover`, `mail`, `webhook` or `api`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub way: Option<Cow<'static, str>>,
     /// Whether the restore of a backup has resolved the alert.

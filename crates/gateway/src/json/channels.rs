@@ -34,7 +34,7 @@ pub struct ChannelJson<'a> {
     /// Present while the channel has bookmarks. It changes with them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub bookmarked_at: Option<Instant>,
-    /// How long messages are kept, if not for ever.
+    /// How long messages are kept, if not forever.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub retention_days: Option<u64>,
 }
@@ -75,7 +75,7 @@ impl<'a> ChannelJson<'a> {
     }
 }
 
-/// How many days a channel keeps its messages. None means for ever.
+/// How many days a channel keeps its messages. None means forever.
 pub fn retention_days(details: &Details) -> Option<u64> {
     details.retention_us.map(|us| us / DAY_US)
 }

@@ -27,7 +27,7 @@ pub struct MessageJson<'a> {
     pub id: Id,
     #[schema(value_type = String)]
     pub channel: PlainStr<'a>,
-    /// The author's handle.
+    /// The author's username.
     #[schema(value_type = String)]
     pub user: PlainStr<'a>,
     /// Empty if the message is deleted.
@@ -46,13 +46,14 @@ pub struct MessageJson<'a> {
     /// The oldest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub reactions: Vec<ReactionJson<'a>>,
-    /// For a reply: the first message of its thread.
+    /// For a reply: the first message of its thread. A reply to a reply joins the same thread.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub thread: Option<Id>,
     /// For a reply: whether the channel shows it, too.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub broadcast: bool,
-    /// For the first message of a thread. Deleted replies count, too.
+    /// For the first message of a thread. Like `last_reply_at`, it includes deleted replies. Both are updated in
+    /// responses and later events, but not in the event of the reply.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reply_count: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -64,14 +65,18 @@ pub struct MessageJson<'a> {
     pub last_living_reply_at: Option<Instant>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub files: Vec<FileJson<'a>>,
-    /// The JSON object that a program attached to the message.
+    /// The JSON object that a program attached to the message. The web app draws cards from its `text`, `blocks` and
+    /// `attachments`, unless they lack a word of the message's text, or exceed 1,000 JSON values or 32 KiB. Slack's API
+    /// and the export show these keys only if they match the text.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Object>)]
     pub extras: Option<Cow<'a, RawValue>>,
-    /// The copy of the message that this one forwards.
+    /// The copy of the message that this one forwards. The copy mentions nobody, and outlasts its source. Forwarding a
+    /// forward with a comment copies that comment and quotes the inner copy. A forwarded message of the bot "Lockstep"
+    /// names the forwarding user as its author.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub forwarded: Option<ForwardJson<'a>>,
-    /// Of its first link. It comes later than the message.
+    /// The preview of the message's first link. It arrives later than the message.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub preview: Option<PreviewJson<'a>>,
     /// The call that the message has started.
@@ -99,7 +104,7 @@ pub struct MessageJson<'a> {
 pub struct StreamJson<'a> {
     /// `growing`, `finished`, `stopped` or `abandoned`.
     pub state: &'a str,
-    /// While it grows: how many pieces it has.
+    /// While it grows: how many chunks it has.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pieces: Option<u32>,
     /// While it grows: what its author is doing.
@@ -158,7 +163,7 @@ impl<'a> From<&'a Forward> for ForwardJson<'a> {
 #[schema(as = Preview)]
 pub struct PreviewJson<'a> {
     pub url: &'a str,
-    /// The host that has answered.
+    /// The host that responded.
     pub site: &'a str,
     pub title: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -209,7 +214,7 @@ pub struct FileJson<'a> {
     pub r#type: &'a str,
     /// In bytes.
     pub size: u32,
-    /// For an image, in pixels.
+    /// For an image, in pixels. For a rotated photo, it is that of the upright picture.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub width: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]

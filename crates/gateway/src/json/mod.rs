@@ -1,4 +1,4 @@
-//! The JSON that answers and events share. The JSON of a single endpoint stands beside that endpoint.
+//! The JSON that responses and events share. The JSON of a single endpoint stands beside that endpoint.
 
 pub mod accounts;
 pub mod alerts;

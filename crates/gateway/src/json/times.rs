@@ -33,6 +33,8 @@ impl<'de> Deserialize<'de> for Instant {
 }
 
 /// The id of a message, a file or a token, such as `1700000000.000123`. Ids sort as text in the order of creation.
+///
+/// An id has ten digits, a point and six digits. After the year 2286, the first digit is a letter.
 #[derive(Clone, Copy, Debug, ToSchema)]
 #[schema(value_type = String)]
 pub struct Id(pub Timestamp);

@@ -1,4 +1,4 @@
-//! The names and redirect addresses of clients. A client registers (RFC 7591), or its id is the address of a document.
+//! The names and redirect URLs of clients. A client registers (RFC 7591), or its id is the URL of a document.
 
 use super::OauthError;
 use actix_web::{HttpRequest, web};
@@ -19,12 +19,12 @@ use serde_json::{Value, json};
 use url::Url;
 
 const DOCUMENT_BYTES_MAX: usize = 16 << 10;
-/// The addresses of a registered client are part of its id, which must fit into an address.
+/// The URLs of a registered client are part of its id, which must fit into a URL.
 const REDIRECTS_BYTES_MAX: usize = 1_000;
 const REGISTRATION_LIFE_US: u64 = 400 * 24 * 3_600 * 1_000_000;
-/// Stands for every program on the person's own computer.
+/// Stands forevery program on the person's own computer.
 pub const LOCAL: &str = "localhost";
-/// Desktop programs whose scheme is no reversed domain. Many other schemes pass their address on to a website.
+/// Desktop programs whose scheme is no reversed domain. Many other schemes pass their URL on to a website.
 const PROGRAM_SCHEMES: [&str; 8] =
     ["claude", "cursor", "lmstudio", "raycast", "vscode", "vscode-insiders", "windsurf", "zed"];
 
@@ -60,7 +60,7 @@ impl From<Metadata> for Client {
     }
 }
 
-/// The host that gets the code. `None` for an address that must get none.
+/// The host that gets the code. `None` for a URL that must get none.
 pub fn receiver(url: &Url) -> Option<&str> {
     let is_plain = url.fragment().is_none() && url.username().is_empty() && url.password().is_none();
     match url.scheme() {
@@ -74,7 +74,7 @@ pub fn receiver(url: &Url) -> Option<&str> {
 }
 
 impl Client {
-    /// The address for the code, if it is one of the client's. A program on loopback may choose any port (RFC 8252).
+    /// The URL for the code, if it is one of the client's. A program on loopback may choose any port (RFC 8252).
     pub fn redirect(&self, asked: Option<&str>) -> Option<Url> {
         let only = if self.redirects.len() == 1 { self.redirects.first() } else { None };
         let asked = asked.or(only.map(String::as_str))?;
@@ -115,10 +115,10 @@ async fn read_document(api: &ClientApi, id: &str) -> Result<Metadata, String> {
         tokio::time::timeout(TIMEOUT, download(api, id)).await.map_err(|_| "no answer in time".to_owned())??;
     let metadata = serde_json::from_slice::<Metadata>(&bytes).ok();
     let metadata = metadata.filter(|metadata| metadata.client_id.as_deref() == Some(id));
-    metadata.ok_or_else(|| "it must be JSON with this address as its client_id".to_owned())
+    metadata.ok_or_else(|| "it must be JSON with this URL as its client_id".to_owned())
 }
 
-/// The host of a client whose id is the address of a document.
+/// The host of a client whose id is the URL of a document.
 pub fn document_host(id: &str) -> Option<String> {
     let url = Url::parse(id).ok().filter(|url| url.as_str() == id && url.path() != "/" && url.fragment().is_none())?;
     url.host_str().map(str::to_owned)

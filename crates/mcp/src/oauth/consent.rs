@@ -1,6 +1,6 @@
 //! The two endpoints of the consent screen at `/oauth/authorize`.
 //!
-//! A faulty request is explained on that screen, and sends the person nowhere. Anybody can register any address.
+//! A faulty request is explained on that screen, and sends the person nowhere. Anybody can register any redirect URL.
 
 use super::clients::{Client, LOCAL, document_host, receiver};
 use super::grants::Terms;
@@ -30,6 +30,9 @@ parameters! {
     pub(super) struct Open {}
 
     /// Allows such a request. The assistant gets its token when it redeems the code.
+    ///
+    /// This needs no password, so the grant is revoked by a new password, and when an admin signs the user out. A user
+    /// has at most 50 grants.
     pub(super) struct Allow {}
 }
 
@@ -61,7 +64,7 @@ impl EncryptedToken for Request {
 
 #[derive(Serialize, Deserialize)]
 pub struct AuthorizationCode {
-    /// Includes the proof of the browser's session, so a sign-out also invalidates the code.
+    /// Includes the proof of the browser session, so a sign-out also invalidates the code.
     pub caller: Caller,
     pub consent: Consent,
     pub binding: Binding,
@@ -73,10 +76,10 @@ impl EncryptedToken for AuthorizationCode {
 }
 
 impl Request {
-    /// The address that takes the person back to the client.
+    /// The URL that takes the person back to the client.
     fn answer(&self, name: &str, value: &str) -> Result<String, ApiError> {
-        let mut url =
-            Url::parse(&self.binding.redirect).map_err(|_| ApiError::Internal("a sealed address is invalid"))?;
+        let mut url = Url::parse(&self.binding.redirect)
+            .map_err(|_| ApiError::Internal("an encrypted redirect URL is invalid"))?;
         let state = self.state.iter().map(|state| ("state", state));
         url.query_pairs_mut().append_pair(name, value).extend_pairs(state).append_pair("iss", &self.binding.issuer);
         Ok(url.into())
@@ -86,7 +89,7 @@ impl Request {
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct AuthorizationUrl {
-    /// The whole address that the assistant has opened.
+    /// The complete URL that the assistant has opened.
     url: String,
 }
 
@@ -123,7 +126,7 @@ fn challenge(url: &Url, issuer: &str) -> Result<[u8; 32], Invalid> {
         return Err(Invalid::new("response_type", "the assistant must ask for a code; tell its makers"));
     }
     if url.query_pairs().any(|(name, value)| name == "resource" && !is_own_resource(issuer, &value)) {
-        let rule = format!("the assistant asks for another server; give it the address {issuer}/mcp");
+        let rule = format!("the assistant asks for another server; give it the URL {issuer}/mcp");
         return Err(Invalid::new("resource", rule));
     }
     let is_hashed = parameter(url, "code_challenge_method")?.as_deref() == Some("S256");
@@ -157,8 +160,7 @@ async fn open(context: &Context<'_>, url: &Url) -> Result<(Request, String), Api
         Client::registered(api, &id).await?
     };
 
-    let unlisted =
-        || Invalid::new("redirect_uri", "the assistant wants its access at an address that it has not registered");
+    let unlisted = || Invalid::new("redirect_uri", "the assistant asks for a redirect URL that it has not registered");
     let redirect = client.redirect(parameter(url, "redirect_uri")?.as_deref()).ok_or_else(unlisted)?;
     let receiver = receiver(&redirect).ok_or_else(unlisted)?.to_owned();
     require_allowed(&receiver)?;
@@ -181,7 +183,7 @@ impl Endpoint for Open {
         context.check_writer(None).await?;
         context.api.consent_quotas.admit(context.me()?)?;
         let url = Some(&sent.url).filter(|url| url.len() <= URL_BYTES_MAX).and_then(|url| Url::parse(url).ok());
-        let url = url.ok_or_else(|| Invalid::new("url", "must be the whole address, of at most 8,000 bytes"))?;
+        let url = url.ok_or_else(|| Invalid::new("url", "must be the complete URL, of at most 8,000 bytes"))?;
         let (request, host) = open(context, &url).await?;
         Reply::of(&AssistantRequest {
             request: context.api.token_cipher.encrypt(&request)?,

@@ -18,7 +18,7 @@ parameters! {
     /// Lists the caller's assistants, the newest first. `DELETE /v1/tokens/{id}` disconnects one.
     pub(super) struct List {}
 
-    /// Changes what one of the caller's assistants may do. This holds from its next request on.
+    /// Changes the rights of one of the caller's assistants. The change applies from its next request on.
     pub(super) struct Change {
         /// The assistant's id.
         id: TokenId,
@@ -35,7 +35,7 @@ struct ActivityJson<'a> {
     message: Option<Id>,
     /// How many messages, conversations or people it has read or marked.
     count: u32,
-    /// The beginning of a search, a handle, or the name of a file.
+    /// The beginning of a search, a username, or the name of a file.
     words: Option<&'a str>,
 }
 

@@ -2,6 +2,10 @@
 //!
 //! The id of a registered client, a request and a code are encrypted tokens, so nothing is stored before the token exists. The
 //! token lasts as long as its grant, and the primary checks it at each request. So there is no refresh token.
+//!
+//! A registration lasts 400 days. A redirect URL must use HTTPS, loopback with any port, or a scheme such as
+//! `com.example.app` or that of a common editor. A code works once, within 5 minutes. If a metadata document cannot be
+//! read, only an admin learns why. A request with a foreign `Origin` is refused.
 
 mod clients;
 mod consent;
@@ -42,7 +46,7 @@ pub fn routes() -> Vec<Route> {
     ]
 }
 
-/// The team's address. A gateway without a public name has several, and a client compares with the one that it used.
+/// The team's URL. A gateway without a public name has several, and a client compares with the one that it used.
 fn issuer(api: &ClientApi, used: Option<String>) -> String {
     if let Some(used) = used
         && public_name(&api.url).is_none()

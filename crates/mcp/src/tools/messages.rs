@@ -110,7 +110,7 @@ fn markdown(stored: &str, bytes_max: usize) -> String {
     lockstep_text::parse(&stored[..stored.floor_char_boundary(bytes_max)]).markdown()
 }
 
-/// The address of a message on the page.
+/// The URL of a message in the web app.
 pub fn link(url: &str, channel: &ChannelName, id: Timestamp, notes: &[Note]) -> String {
     let thread = thread_of(notes).map(|(first, _)| format!("?thread={first}")).unwrap_or_default();
     format!("{url}/c/{channel}/{id}{thread}")

@@ -1,5 +1,10 @@
 //! The tools. Each is one type, whose fields are its arguments. It sends the same typed reads and writes as the API, so
 //! the primary checks the same rights.
+//!
+//! A page has up to 100 messages, or 40,000 bytes of a thread or a text file, and a picture has up to 3 MiB. Numbers
+//! and booleans may be quoted. A result is JSON in a text, after one line that warns the model that the texts come from
+//! other people. An error is a result with `isError` that names the next step. A repeated write has the field
+//! `repeated`. No tool acknowledges an alert.
 
 mod advice;
 mod alerts;

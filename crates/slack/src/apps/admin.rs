@@ -30,6 +30,10 @@ parameters! {
     pub(super) struct List {}
 
     /// Creates an app and its bot. The name must be free, or that of a removed app.
+    ///
+    /// A team has up to 100 apps, each with up to 50 commands, and a command belongs to one app. No app can be named
+    /// `webhook`. Only an operator can turn an existing bot into an app. Adding a removed app again, or renewing its
+    /// secrets, fails with `user_exists` if the account has become a person or an admin, or has a password.
     pub(super) struct Create {}
 
     /// Replaces the settings of an app.
@@ -76,11 +80,13 @@ pub struct GivenUpEvents {
 #[derive(Serialize, ToSchema)]
 #[schema(as = App)]
 pub struct AppJson {
-    /// Also the handle of its bot.
+    /// Also the username of its bot.
     pub name: String,
     pub settings: Settings,
     pub created_at: Instant,
-    /// False if its token is revoked, or its bot is disabled. It then gets no events, commands or clicks.
+    /// False if its token is revoked, or its bot is disabled. It then gets no events, commands or clicks. Its
+    /// `response_url`s fail too, and its events wait until its secrets are renewed. Another token of its bot with the
+    /// scope `all` keeps it active.
     pub active: bool,
     /// `invited` if it sees only the conversations that it was added to. `PUT /v1/users/{handle}/access` changes it.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -171,9 +177,11 @@ impl Endpoint for List {
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct AppDraft {
-    /// The handle of a new app's bot. The default follows from the manifest or the title.
+    /// The username of a new app's bot. The default follows from the manifest or the title.
     name: Option<String>,
-    /// The text of a Slack app manifest, in JSON or YAML. It takes the place of `settings`.
+    /// The text of a Slack app manifest, in JSON or YAML. It takes the place of `settings`. Lockstep uses its names,
+    /// commands, shortcuts, bot scopes, `bot_events`, URLs and `socket_mode_enabled`, and warns about unsupported
+    /// features and unknown events.
     manifest: Option<String>,
     settings: Option<Settings>,
     /// Only for a new app: `invited` or `team`. The default is `invited`.
@@ -183,7 +191,7 @@ pub(super) struct AppDraft {
     /// Whether the app may read the messages of its conversations. By default, it may if it asks for events with messages, or
     /// if its manifest has a reading scope. With neither of these nor a manifest, a known app keeps its right.
     reads_messages: Option<bool>,
-    /// The caller's own password. Only a browser's session needs it.
+    /// The caller's own password. It is required only with a browser session.
     password: Option<String>,
 }
 
@@ -241,7 +249,7 @@ async fn change(
     warnings.extend(app.settings.warning());
     let check = async |url| request_url::policy(context.api, &app, url).check(url).await.is_err();
     if join_all(BTreeSet::from_iter(app.settings.urls()).into_iter().map(check)).await.contains(&true) {
-        warnings.push(format!("An address gets no requests yet: {}.", request_url::not_allowed(&app)));
+        warnings.push(format!("A URL gets no requests yet: {}.", request_url::not_allowed(&app)));
     }
     Ok(ChangedApp { app: shown(context, vec![stored]).await?.pop().ok_or_else(|| not_found(&name))?, warnings })
 }
@@ -312,7 +320,7 @@ impl Endpoint for Change {
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct AppRenewal {
-    /// The caller's own password. Only a browser's session needs it.
+    /// The caller's own password. It is required only with a browser session.
     password: Option<String>,
 }
 

@@ -92,7 +92,7 @@ impl App {
         payload["token"] = verification_token(&self.record.signing_secret.0).into();
     }
 
-    /// `None` in Socket Mode. `special` replaces the app's usual address.
+    /// `None` in Socket Mode. `special` replaces the app's usual URL.
     pub(super) fn endpoint<'a>(&'a self, api: &ClientApi, special: Option<&'a String>) -> Option<RequestUrl<'a>> {
         Some(RequestUrl::new(api, self, special.or(self.settings.url.as_ref())?))
     }
@@ -133,7 +133,7 @@ impl App {
         let late = || self.error(Code::AppTimeout, "did not answer within 3 seconds. It may still act on your request");
         match answer.ok_or_else(late)? {
             answer if answer.len() < ANSWER_BYTES_MAX => Ok(answer),
-            _ => Err(self.error(Code::AppFailed, "sent an answer of more than 256 KiB. Tell its developer")),
+            _ => Err(self.error(Code::AppFailed, "sent a response of more than 256 KiB. Tell its developer")),
         }
     }
 
@@ -152,7 +152,7 @@ impl App {
         }
     }
 
-    /// The person does not learn the app's address, or the body of its error.
+    /// The person does not learn the app's URL, or the body of its error.
     async fn ask_endpoint(&self, endpoint: &RequestUrl<'_>, payload: Value) -> Result<String, ApiError> {
         let mut form = Serializer::new(String::new());
         match payload.as_object().filter(|fields| fields.contains_key("command")) {

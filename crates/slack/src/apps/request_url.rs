@@ -1,4 +1,4 @@
-//! Sends requests to one address of an app, with Slack's signature.
+//! Sends requests to one URL of an app, with Slack's signature.
 
 use super::app::{ACK_TIMEOUT, ANSWER_BYTES_MAX, App};
 use super::delivery::retries::Reason;
@@ -28,7 +28,7 @@ pub(super) struct DeliveryError {
     pub(super) retry_after: Duration,
 }
 
-/// `status` is None if no answer came.
+/// `status` is None if no response came.
 pub(super) fn reason(status: Option<u16>, took: Duration) -> Reason {
     match status {
         Some(429 | 503) => Reason::Busy,
@@ -38,7 +38,7 @@ pub(super) fn reason(status: Option<u16>, took: Duration) -> Reason {
     }
 }
 
-/// The gateway's rules, with an exception if an operator has allowed exactly this address.
+/// The gateway's rules, with an exception if an operator has allowed exactly this URL.
 pub(super) fn policy(api: &ClientApi, app: &App, url: &String) -> Arc<Policy> {
     let policy = &api.outgoing.policy;
     if app.record.allowed_urls.contains(url) { Arc::new(policy.trusting(url)) } else { Arc::clone(policy) }
@@ -72,7 +72,7 @@ impl<'a> RequestUrl<'a> {
         })
     }
 
-    /// `read` gives the result of an answer, or the cause of its failure.
+    /// `read` gives the result of a response, or the cause of its failure.
     async fn post_json<T>(
         &self,
         body: &str,
@@ -87,7 +87,7 @@ impl<'a> RequestUrl<'a> {
         answer.and_then(read).map_err(|cause| DeliveryError { reason, cause, retry_after })
     }
 
-    /// `retry` has the number and the reason of a repeat. Returns false if the app has declined the event for good.
+    /// `retry` has the number and the reason of a repeat. Returns false if the app has declined the event permanently.
     pub(super) async fn send_event(&self, payload: &str, retry: Option<(u32, &str)>) -> Result<bool, DeliveryError> {
         let retry = retry.map(|(number, reason)| (number.to_string(), reason));
         let headers =
@@ -109,13 +109,11 @@ impl<'a> RequestUrl<'a> {
         self.app.address(&mut payload);
         let read = |Response { host, status, text, .. }| match status {
             200..300 if text.contains(&challenge) => Ok(()),
-            200..300 => Err(format!("{host} does not return the challenge of url_verification; check the address")),
+            200..300 => Err(format!("{host} does not return the challenge of url_verification; check the URL")),
             401 | 403 => {
                 Err(format!("{host} answers with status {status}; check the app's signing secret and its clock"))
             }
-            _ => Err(format!(
-                "{host} answers url_verification with status {status}; check the address and the app's log"
-            )),
+            _ => Err(format!("{host} answers url_verification with status {status}; check the URL and the app's log")),
         };
         self.post_json(&payload.to_string(), &[], read).await
     }

@@ -1,7 +1,7 @@
 //! The rights of an app, which gets only what it asks for. They are attributes of its bot, so they outlast new secrets.
 //!
-//! The data nodes enforce the reach and the reading of messages. `methods/events.rs` keeps the events of guests from the
-//! app, and `interactions` their clicks and views.
+//! The data nodes enforce the access scope and the reading of messages. `methods/events.rs` keeps the events of guests
+//! from the app, and `interactions` their clicks and views.
 
 use super::manifest::Draft;
 use lockstep_chat::{AccountAttribute, Invalid, SetAccountAttribute, UserName};

@@ -22,7 +22,7 @@ pub struct Settings {
     /// The name that people see. The default is the app's name.
     pub title: String,
     pub description: String,
-    /// The address for signed requests. Without it, the app uses Socket Mode.
+    /// The URL for signed requests. Without it, the app uses Socket Mode.
     pub url: Option<String>,
     /// Replaces `url` for events.
     pub events_url: Option<String>,
@@ -85,7 +85,7 @@ impl Settings {
             .flatten()
     }
 
-    /// Replaces all addresses. `None` chooses Socket Mode.
+    /// Replaces all URLs. `None` chooses Socket Mode.
     pub fn set_url(&mut self, url: Option<String>) {
         self.url = url;
         self.events_url = None;
@@ -124,13 +124,9 @@ impl Settings {
     fn check_urls(&self) -> Result<(), Invalid> {
         for text in self.urls() {
             let fits = |url: Url| matches!(url.scheme(), "http" | "https") && !url.authority().contains('@');
-            let rule = format!("an address begins with https:// or http://, and has no user name; correct {text:?}");
+            let rule = format!("a URL must begin with https:// or http://, and have no username; correct {text:?}");
             require(Url::parse(text).is_ok_and(fits), "url", rule)?;
-            require(
-                self.url.is_some(),
-                "url",
-                "an app in Socket Mode has no addresses; set `url`, or remove the others",
-            )?;
+            require(self.url.is_some(), "url", "an app in Socket Mode has no URLs; set `url`, or remove the others")?;
         }
         Ok(())
     }

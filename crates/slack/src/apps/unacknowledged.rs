@@ -1,7 +1,17 @@
-//! The envelopes that one socket has sent, and that its client has not acknowledged. Decides when a try has failed.
+//! The envelopes that one socket has sent, and that its client has not acknowledged. Decides when an attempt has
+//! failed.
 //!
-//! Silence has two causes, which look the same: Bolt acknowledges no event without a listener, and a slow client has not
-//! reached the event yet. So a first try fails quickly only if the client has acknowledged a later one.
+//! Silence has two causes, which look the same: Bolt acknowledges no event without a listener, and a slow client has
+//! not reached the event yet. A first attempt therefore fails quickly, after 5 s, only if the client has acknowledged a
+//! later one. If the app answers only pings, a first attempt fails after two minutes, and then the oldest attempt every
+//! 5 s. If it disconnects or ignores pings for 30 s, the oldest attempt fails, and another socket gets the rest.
+//!
+//! An app that acknowledges at least every 3 s gets about 1,000 events or 2 MiB in advance, and the rest after a longer
+//! silence. Events stay with an older socket until it has acknowledged nothing for two minutes.
+//!
+//! Each retry has a new `envelope_id` and `retry_attempt`, and acknowledging any envelope finishes the event. A bot
+//! without an app has the same schedule for the last 1,000 unacknowledged events of each socket, until the socket
+//! closes.
 //!
 //! Not here: when the event comes again (`delivery/retries.rs`).
 

@@ -145,7 +145,7 @@ impl SlackRequest<'_> {
         self.post_with(None, async || self.content("", Map::new()).await).await
     }
 
-    /// The page writes `/me` in the same way.
+    /// The web app writes `/me` in the same way.
     pub async fn post_action(&self) -> Answer {
         let text = format!("_{}_", self.parameters.needed("text")?.trim());
         self.post_with(None, async || Ok(Content { text: Text::new(&text)?, extras: None })).await

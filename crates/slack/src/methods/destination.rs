@@ -3,6 +3,18 @@
 //! Any user can create a public channel, or a private one with any title, and add a bot's user to it. So the first post
 //! binds the name to its channel, and later posts go there or fail. If the first choice would be a guess, the post is
 //! refused.
+//!
+//! If several channels fit a caller's first post, the first matching rule decides:
+//!
+//! 1. If the caller created one private channel among them, that one, unless the public one is older.
+//! 2. The public channel, if it is older than all private ones.
+//! 3. A refusal, if the channels have different creators, or the public one was renamed or restored.
+//! 4. The oldest private channel in which the caller has written recently (four are searched).
+//! 5. The public channel if the name begins with `#`, and otherwise a refusal.
+//!
+//! A channel's age counts from when it got the name or was restored. A text such as `CUSTOMERS` counts as an id, so
+//! such a title needs `#`. The cluster remembers 10,000 names for each caller. A token with the scope `post` reaches a
+//! private channel only by its id.
 
 use super::refused::SlackError;
 use super::request::{SlackRequest, channel};

@@ -7,9 +7,9 @@ use serde_json::{Value, json};
 
 /// Gives each event of one change an id, which is the same at every gateway and in every repeat.
 pub fn with_ids<'e>(change: &FeedEvent, all: &'e [Value]) -> impl Iterator<Item = (u64, &'e Value)> {
-    all.iter().enumerate().map(move |(place, event)| {
-        // An edit can take one of these events away, so the place alone would not be stable.
-        let number = all[..place].iter().filter(|earlier| earlier["type"] == event["type"]).count();
+    all.iter().enumerate().map(move |(index, event)| {
+        // An edit can take one of these events away, so the position alone would not be stable.
+        let number = all[..index].iter().filter(|earlier| earlier["type"] == event["type"]).count();
         let hash = blake3::hash(format!("{} {} {} {number}", change.id, change.event.at, event["type"]).as_bytes());
         (u64::from_be_bytes(std::array::from_fn(|byte| hash.as_bytes()[byte])), event)
     })

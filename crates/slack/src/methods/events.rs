@@ -41,7 +41,7 @@ pub async fn with_message(api: &ClientApi, me: &UserName, bare: &FeedEvent) -> R
     Ok(message_now(api, me, id).await?.map(|subject| FeedEvent { subject, ..bare.clone() }))
 }
 
-/// The Slack events for one change that `me` may see. Fails if the cluster does not answer.
+/// The Slack events for one change that `me` may see. Fails if the cluster does not respond.
 pub async fn for_reader(api: &ClientApi, me: &UserName, feed_event: &FeedEvent) -> Result<Vec<Value>, SlackError> {
     let FeedEvent { event, subject, .. } = feed_event;
     if matches!(event.change, Change::MessageGrown { .. }) {

@@ -1,4 +1,4 @@
-//! `files.*`. A client asks for an address, sends the bytes there (`upload.rs`), and then names the channel.
+//! `files.*`. A client asks for a URL, sends the bytes there (`upload.rs`), and then names the channel.
 
 use super::chat::posted;
 use super::links::{compact, expand};

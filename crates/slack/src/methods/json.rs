@@ -108,7 +108,7 @@ impl Renderer<'_> {
         })
     }
 
-    /// Like `channel`, for the answer of a read.
+    /// Like `channel`, for the response of a read.
     pub fn described(self, described: &DescribedChannel, members: &[UserName]) -> Value {
         let DescribedChannel { channel, details, attributes } = described;
         self.channel(channel, details.as_ref().unwrap_or(&Details::default()), attributes, members)

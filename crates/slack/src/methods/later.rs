@@ -67,7 +67,7 @@ impl SlackRequest<'_> {
     }
 
     async fn delete_scheduled_with(&self, id: Option<ScheduledId>, unknown: &'static str) -> Answer {
-        let id = id.ok_or_else(|| SlackError::because(unknown, "send the id that the answer to its adding had"))?;
+        let id = id.ok_or_else(|| SlackError::because(unknown, "send the id that you received when you added it"))?;
         let deleted = self.write(ChangeScheduled { id, change: ScheduledChange::Delete.into() }).await;
         deleted.map(|_| json!({})).map_err(|refused| refused.replace_code("scheduled_not_found", unknown))
     }
@@ -81,7 +81,7 @@ impl SlackRequest<'_> {
     pub async fn scheduled_messages(&self) -> Answer {
         let wanted = self.parameters.text("channel").map(channel).transpose()?;
         let period = self.seconds("oldest").unwrap_or(0)..=self.seconds("latest").unwrap_or(u64::MAX);
-        let no_cursor = || SlackError::because("invalid_cursor", "send the next_cursor of the page before");
+        let no_cursor = || SlackError::because("invalid_cursor", "send the next_cursor of the previous page");
         let after = self
             .parameters
             .text("cursor")

@@ -34,7 +34,7 @@ fn path_on_page(channel: &str, message: Option<&str>, query: &str) -> Option<Str
     ))
 }
 
-/// Reads nothing, so it tells a stranger nothing. The page asks for the sign-in.
+/// Reads nothing, so it tells a stranger nothing. The web app asks for the sign-in.
 pub fn redirect(channel: &str, message: Option<&str>, query: &str) -> HttpResponse {
     match path_on_page(channel, message, query) {
         Some(path) => HttpResponse::Found().insert_header((LOCATION, path)).finish(),

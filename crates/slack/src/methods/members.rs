@@ -153,9 +153,9 @@ impl SlackRequest<'_> {
         // In a cluster without accounts, the caller may have no account.
         if after.is_none_or(|after| after < self.me)
             && last.as_ref().is_none_or(|last| self.me <= *last)
-            && let Err(place) = members.binary_search(&self.me)
+            && let Err(index) = members.binary_search(&self.me)
         {
-            members.insert(place, self.me.clone());
+            members.insert(index, self.me.clone());
         }
         if members.len() > limit as usize {
             members.pop();

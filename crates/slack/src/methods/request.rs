@@ -33,7 +33,7 @@ pub struct SlackRequest<'a> {
     pub me: UserName,
     /// The idempotency key of the header.
     pub key: Option<String>,
-    /// The header `Host`, for the URL of a web socket. None for a post over a socket.
+    /// The header `Host`, for the URL of a WebSocket. None for a post over a socket.
     pub host: Option<String>,
     /// The caller's memory.
     pub budget: Budget,
@@ -76,7 +76,7 @@ async fn caller_of(
         Some("") => None,
         Some(name) if name.starts_with('-') => Some(Cow::Owned(headers::user(Some(&name[1..]))?.as_str().to_owned())),
         Some(_) | None => {
-            let reason = "no token of this cluster; create one with `lockstep token create`. In an open cluster, `open-ada` stands for ada";
+            let reason = "no token of this cluster; create one with `lockstep token create`. Without accounts, `open-ada` stands for ada";
             return Err(SlackError::because("invalid_auth", reason));
         }
     };

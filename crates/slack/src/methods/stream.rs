@@ -1,6 +1,9 @@
-//! `chat.startStream`, `chat.appendStream` and `chat.stopStream`: a message that grows in pieces.
+//! `chat.startStream`, `chat.appendStream` and `chat.stopStream`: a message that grows in chunks.
 //!
-//! Until the stop, the message's text is the Markdown as it came, because a piece can end inside a link or a style.
+//! Until the stop, the message's text is the Markdown as it came, because a chunk can end inside a link or a style. At
+//! `chat.stopStream`, the Markdown becomes Slack's markup and the blocks appear. Beside a text of more than about 16
+//! KiB, blocks become lines of text and lose their buttons. After a user has stopped the stream, a chunk gets
+//! `stopped_by_user`.
 
 use super::chat::extras_of;
 use super::refused::SlackError;
@@ -111,7 +114,7 @@ impl Added {
         if raw == NO_TEXT_YET || texts.is_empty() {
             return Ok(with(&text, &blocks)?);
         }
-        // Blocks with a text replace the message's text, so the answer becomes a block, too.
+        // Blocks with a text replace the message's text, so the response becomes a block, too.
         let section = json!({ "type": "section", "text": { "type": "mrkdwn", "text": text } });
         match with(&text, &[&[section], &blocks[..]].concat()) {
             Ok(whole) if whole.has_blocks() => Ok(whole),
@@ -160,7 +163,7 @@ impl SlackRequest<'_> {
             .map_err(|refused| refused.replace_code("cant_update_message", code).replace_code("not_author", code))
     }
 
-    /// Slack's pieces have no numbers, and equal pieces are common in tables. So only a key marks a repeat.
+    /// Slack's chunks have no numbers, and equal chunks are common in tables. So only a key marks a repeat.
     async fn append(&self, old: &NotedMessage, added: &Added) -> Answer {
         let mut extras = extras_of(old);
         let extras = match added.all_blocks(&mut extras)? {
@@ -172,7 +175,7 @@ impl SlackRequest<'_> {
         };
         let piece = TextPiece { number: None, text: added.text.clone(), status: added.status.clone(), extras };
         let written = self.write(AddPiece { id: old.message.id, piece: piece.into() }).await?;
-        // A piece costs no further read, so the answer shows the message without the names of its people.
+        // A chunk costs no further read, so the response shows the message without the names of its people.
         let NotedMessage { message, notes } = written.message.as_ref().unwrap_or(old);
         let shown = json!(self.renderer().message(message.into(), notes));
         let channel = slack::channel_id(&message.channel);

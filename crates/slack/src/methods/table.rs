@@ -170,7 +170,7 @@ impl SlackRequest<'_> {
         }))
     }
 
-    /// Returns the URL of a web socket, with the host that the client used. Any gateway behind this host can serve the
+    /// Returns the URL of a WebSocket, with the host that the client used. Any gateway behind this host can serve the
     /// socket.
     async fn connect(&self, kind: Kind) -> Answer {
         self.read_own(ReadAccess).await?;

@@ -1,7 +1,10 @@
 //! `POST /api/upload/CODE`: the bytes of a file, between the two methods of `files.rs`.
 //!
 //! Clients send no token here. The signed code names the caller and the file, so any gateway accepts it. The stored
-//! file tells whether the address was used. An upload that broke off can be repeated.
+//! file shows whether the URL was used. An upload that broke off can be repeated.
+//!
+//! An upload fails with 404 `invalid_url`, `used_url`, `expired_url` or `invalid_auth`, or with 400 `invalid_arguments`
+//! for a wrong `length`. Without `initial_comment`, the titles become the message's text, and mention nobody.
 
 use super::refused::SlackError;
 use actix_web::http::StatusCode;

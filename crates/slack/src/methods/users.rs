@@ -17,7 +17,7 @@ impl SlackRequest<'_> {
         slack::user_of(cursor).map(Some).ok_or_else(SlackError::invalid_cursor)
     }
 
-    /// If the caller is a bot, the users include their e-mail addresses.
+    /// If the caller is a bot, the users include their email addresses.
     async fn users_json(&self, profiles: &[Profile]) -> Result<Vec<Value>, SlackError> {
         let mut known = std::collections::BTreeMap::new();
         if self.is_bot().await? {
@@ -80,14 +80,15 @@ impl SlackRequest<'_> {
         if !(has_accounts && view.is_exact) {
             return Err(SlackError::because(
                 "not_allowed_token_type",
-                "only the bots of a closed cluster see addresses; use a bot's token",
+                "only bots in a cluster with accounts see email addresses; use a bot's token",
             ));
         }
         let has_it =
             |one: &&Profile| one.attributes.email.as_ref().is_some_and(|own| own.as_str().eq_ignore_ascii_case(wanted));
         let found = view.known.users.values().find(has_it).filter(|found| !found.account.is_disabled);
-        let found = found
-            .ok_or_else(|| SlackError::because("users_not_found", "no active account has confirmed this address"))?;
+        let found = found.ok_or_else(|| {
+            SlackError::because("users_not_found", "no active account has confirmed this email address")
+        })?;
         Ok(json!({ "user": user(&found.account.user, Some(found)) }))
     }
 

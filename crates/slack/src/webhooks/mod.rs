@@ -1,8 +1,15 @@
 //! Incoming webhooks: `POST /services/T/B/SECRET` as in Slack, and `POST /hooks/SECRET` as in Mattermost.
 //! Slack's oldest form has the secret in the query: `POST /services/hooks/incoming-webhook?token=SECRET`.
 //!
-//! A webhook is a token that can only post. The answers use the short texts and the statuses that alerting tools
+//! A webhook is a token that can only post. The responses use the short texts and the statuses that alerting tools
 //! expect. Some tools give up on 429 but retry on 503, so a rate-limited request gets 503.
+//!
+//! Strings may contain raw line breaks and tabs, and a field's `value` may be any JSON. In Markdown, headings become
+//! bold lines and images become links, and `*a*` is italic only if the text has other Markdown. At `/services/...`,
+//! only a text with a heading of two or more `#` is read as Markdown.
+//!
+//! A webhook that posts as a person cannot name a user in `channel`. If a webhook's channel is removed or archived, the
+//! admins are notified (once a day for an archived one). Without accounts, the next post recreates a removed channel.
 //!
 //! Source: Slack's change log of 2016-05-17, "Changes to errors for incoming webhooks".
 
@@ -205,7 +212,7 @@ pub fn refusal(refused: &SlackError) -> HttpResponse {
 /// The cause of a refusal, in the characters that a header allows.
 fn cause(refused: &SlackError) -> String {
     let detail = match refused.code {
-        "invalid_auth" => "no webhook has this address; create one with `lockstep webhook create`",
+        "invalid_auth" => "no webhook has this URL; create one with `lockstep webhook create`",
         code => refused.detail.as_deref().unwrap_or(code),
     };
     let visible = |character: char| if character.is_ascii_graphic() || character == ' ' { character } else { '?' };

@@ -1,6 +1,7 @@
 //! People open, acknowledge, snooze, resolve and escalate alerts.
 //!
-//! The log decides a race, and the later act has no effect. So each answer is the alert as it is after the write.
+//! The log decides a race, and the later action has no effect. Each response is therefore the alert as it is after the
+//! write.
 
 use crate::proposals::{self, team_now, text_of, tidy, write_past_changes};
 use crate::v1::on_call::team_to_change;
@@ -32,26 +33,34 @@ pub(super) fn routes() -> Vec<Route> {
 
 parameters! {
     /// Opens an alert, which rings an on-call team. The caller must see the team's channel.
+    ///
+    /// A team can have 200 open alerts from people, and beyond those 5 for each person. A source can have 5,000. A new
+    /// alert causes `message_posted`, and each change causes `alert_changed`.
     struct Open {}
 
     /// Acknowledges an alert, which stops its steps and its rings. If somebody else was first, `acknowledged` names them.
     /// `members` and `member_count` show what the acknowledgement covers.
+    ///
+    /// If two people acknowledge at once, both get 200. Guests, bots and assistants cannot acknowledge, resolve or
+    /// escalate. This request and `resolve` take no body.
     struct Acknowledge {
         /// The alert's id.
         id: AlertId,
-        /// With true, the timeline has the way `page` instead of `api`.
+        /// With true, the timeline has the method `page` instead of `api`.
         page: Option<bool>,
-        /// The alert's `revision` that the caller has seen. Later news then rings again. By default, all news is covered.
+        /// The alert's `revision` that the caller has seen. A later firing then rings again. By default, all firings
+        /// are covered.
         revision: Option<Timestamp>,
     }
 
-    /// Acknowledges an alert for a time. A higher severity ends that at once, and a new member within an hour.
+    /// Acknowledges an alert for a limited time. A higher severity ends the snooze at once, and a new member ends it
+    /// within an hour.
     struct Snooze {
         /// The alert's id.
         id: AlertId,
-        /// With true, the timeline has the way `page` instead of `api`.
+        /// With true, the timeline has the method `page` instead of `api`.
         page: Option<bool>,
-        /// The alert's `revision` that the caller has seen. Later news then rings again.
+        /// The alert's `revision` that the caller has seen. A later firing then rings again.
         revision: Option<Timestamp>,
     }
 
@@ -59,9 +68,9 @@ parameters! {
     struct Resolve {
         /// The alert's id.
         id: AlertId,
-        /// With true, the timeline has the way `page` instead of `api`.
+        /// With true, the timeline has the method `page` instead of `api`.
         page: Option<bool>,
-        /// The alert's `revision` that the caller has seen. After later news, the alert stays open.
+        /// The alert's `revision` that the caller has seen. After a later firing, the alert stays open.
         revision: Option<Timestamp>,
     }
 

@@ -36,7 +36,7 @@ parameters! {
         state: AlertList,
         /// Only the alerts of this on-call team.
         team: Option<UserName>,
-        /// The most alerts on the page. A page never has more than 100.
+        /// The maximum number of alerts on the page. A page never has more than 100.
         limit: Limit,
         /// The `next` of the previous page.
         before: Option<AlertId>,

@@ -1,6 +1,7 @@
-//! Lists the open alerts by urgency, and answers all of them at once.
+//! Lists the open alerts by urgency, and acknowledges or resolves all of them at once.
 //!
-//! An answer names the revision of a list. So it covers only the alerts that the person was shown, or told of by a count.
+//! Such a request names the revision of a list, so it covers only the alerts that the person has seen, in the list or
+//! as a count.
 
 use super::acts::way;
 use super::id_of_team;
@@ -29,29 +30,29 @@ parameters! {
     struct List {
         /// Only the alerts of this on-call team.
         team: Option<UserName>,
-        /// The most alerts on the page. A page never has more than 100.
+        /// The maximum number of alerts on the page. A page never has more than 100.
         limit: Limit,
         /// The `next` of the previous page.
         after: Option<AlertId>,
     }
 
-    /// Acknowledges all firing alerts of a list. A later alert, or later news, rings on.
+    /// Acknowledges all firing alerts of a list. A later alert, or a later firing, keeps ringing.
     struct AcknowledgeAll {
         /// The `revision` of the list.
         revision: Timestamp,
         /// The `team` of the list.
         team: Option<UserName>,
-        /// With true, the timelines have the way `page` instead of `api`.
+        /// With true, the timelines have the method `page` instead of `api`.
         page: Option<bool>,
     }
 
-    /// Resolves all alerts of a list. A later alert stays open, as does one with later news.
+    /// Resolves all alerts of a list. A later alert stays open, as does one with a later firing.
     struct ResolveAll {
         /// The `revision` of the list.
         revision: Timestamp,
         /// The `team` of the list.
         team: Option<UserName>,
-        /// With true, the timelines have the way `page` instead of `api`.
+        /// With true, the timelines have the method `page` instead of `api`.
         page: Option<bool>,
     }
 }
@@ -66,7 +67,7 @@ pub struct OpenAlertsJson {
     pub open: u32,
     /// The number of those that are not acknowledged.
     pub firing: u32,
-    /// For an answer to all of them. Left out without open alerts.
+    /// Send it to acknowledge or resolve all of them. Absent without open alerts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub revision: Option<Id>,
 }
@@ -93,7 +94,7 @@ impl Endpoint for List {
     }
 }
 
-/// The counts after the answer.
+/// The counts after the request.
 #[derive(Serialize, Deserialize, ToSchema)]
 pub struct AnsweredAlerts {
     pub open: u32,

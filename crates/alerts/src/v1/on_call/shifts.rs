@@ -19,15 +19,16 @@ pub(super) fn routes() -> Vec<Route> {
 }
 
 parameters! {
-    /// Adds and removes overrides in one write. A swap adds two. The team's members and the admins may.
+    /// Adds and removes overrides in one write. A swap adds two. The team's members and the admins may do this.
     struct ChangeOverrides {
         /// The key or the handle of the team's group.
         team: UserName,
     }
 
-    /// Gives the address of a calendar feed with the caller's shifts. The first call makes it.
+    /// Returns the URL of a calendar feed with the caller's shifts. The first request creates it. The feed covers the
+    /// last 7 days and the next 180.
     struct LinkCalendar {
-        /// With true, a new address replaces the old one.
+        /// With true, a new URL replaces the old one.
         renew: Option<bool>,
     }
 }
@@ -72,7 +73,7 @@ impl Endpoint for ChangeOverrides {
 
 #[derive(Serialize, ToSchema)]
 struct CalendarLink {
-    /// It needs no sign-in, so keep it secret. It ends at a new password, and with the person's access.
+    /// It needs no sign-in, so keep it secret. It is revoked by a new password, and when the person loses access.
     url: String,
 }
 

@@ -41,6 +41,9 @@ parameters! {
     }
 
     /// Adds a source of alerts. Only an admin adds one of the kind `problems`.
+    ///
+    /// If the person who saw the secret leaves, the source keeps working, and the admins are asked to replace the
+    /// secret. The heartbeats of a team must have different names.
     struct Add {
         /// The handle of the team's group.
         team: UserName,
@@ -70,7 +73,8 @@ struct SourceJson {
     name: String,
     /// `alertmanager`, `grafana`, `pagerduty`, `opsgenie`, `heartbeat` or `problems`.
     kind: &'static str,
-    /// The address for the sender. Without `key`, it holds the secret. Only in the response that has made the secret.
+    /// The URL for the sender. Without `key`, it contains the secret. It is only in the response to the request that
+    /// created the secret.
     #[serde(skip_serializing_if = "Option::is_none")]
     url: Option<String>,
     /// PagerDuty's routing key, or Opsgenie's API key.
@@ -172,7 +176,8 @@ struct NewAlertSource {
     name: String,
     /// `alertmanager`, `grafana`, `pagerduty`, `opsgenie`, `heartbeat` or `problems`.
     kind: String,
-    /// For a heartbeat: the seconds of silence that open an alert. Its first request starts the timer.
+    /// For a heartbeat: the seconds of silence that open an alert, from 1 s to 35 days. Its first request starts the
+    /// timer. Include a grace period. The web app adds a tenth of the interval, and at least a minute.
     every_s: Option<u32>,
 }
 

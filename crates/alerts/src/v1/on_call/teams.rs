@@ -26,9 +26,15 @@ parameters! {
     struct List {}
 
     /// Makes a group an on-call team.
+    ///
+    /// There can be 100 teams, each with 100 overrides and 50 sources. A step rings at most 100 people. If the group is
+    /// removed, `everybody` means the rotation. A new group of that name does not take over, so remove the team and add
+    /// it again. A team's channel cannot be archived or removed, and an open alert cannot be edited or deleted
+    /// (`on_call_in_use`).
     struct Add {}
 
-    /// Changes an on-call team. Its members and the admins may. Open alerts keep their policy until it starts again, and bar another channel.
+    /// Changes an on-call team. Its members and the admins may do this. Open alerts keep their policy until it starts
+    /// again, and prevent a change of the channel.
     struct Change {
         /// The key or the handle of the team's group.
         team: UserName,
@@ -203,7 +209,8 @@ struct OnCallTeamChange {
     channel: Option<String>,
     rotation: Option<RotationJson>,
     policy: Option<PolicyJson>,
-    /// The seconds after which an acknowledged alert rings again, up to 7 days. A new team has 4 hours. With 0, only news ends an acknowledgement.
+    /// The seconds after which an acknowledged alert rings again, up to 7 days. A new team has 4 hours. With 0, only a
+    /// new firing ends an acknowledgement.
     acknowledged_s: Option<u32>,
 }
 

@@ -23,7 +23,8 @@ parameters! {
     /// Lists who answered the last test of a team or of everybody. Only admins and the tested team see it.
     struct GetTest {}
 
-    /// Rings people with a test alert. A member may test themselves and their on-call team, and an admin everybody.
+    /// Rings people with a test alert. A member may test themselves and their on-call team, and an admin everybody. A
+    /// test rings for 5 minutes, and a later answer still counts.
     struct SendTest {}
 }
 
@@ -38,7 +39,7 @@ pub(crate) struct AlertTestAnswerJson {
     has_device: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     answered_at: Option<Instant>,
-    /// The way of the first answer.
+    /// The notification method of the first answer.
     #[serde(skip_serializing_if = "Option::is_none")]
     way: Option<&'static str>,
 }

@@ -119,12 +119,12 @@ pub(super) async fn notify(context: &Context<'_>, before: &TeamView, after: &Tea
     let posts = async {
         for (user, own) in &updates {
             if let Err(error) = post(context, user, changed_at, &team, own).await {
-                log::warn!("on call: a person is not told of a changed shift: {}", error.detail());
+                log::warn!("on call: a person is not notified of a changed shift: {}", error.detail());
             }
         }
     };
 
     if timeout(WAIT_MAX, Box::pin(posts)).await.is_err() {
-        log::warn!("on call: some people are not told of changed shifts, because the cluster is slow");
+        log::warn!("on call: some people are not notified of changed shifts, because the cluster is slow");
     }
 }

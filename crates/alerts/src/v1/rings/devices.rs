@@ -27,13 +27,14 @@ parameters! {
     /// Reads how the caller is rung.
     pub(super) struct Get {}
 
-    /// Turns the caller's rings by mail on or off.
+    /// Turns the caller's rings by email on or off.
     pub(super) struct Change {}
 
-    /// Adds a device that rings for the caller. It outlives the session and a change of password, but not a reset.
+    /// Adds a device that rings for the caller. It outlives the session and a change of password, but not a reset. A
+    /// person has at most 10.
     pub(super) struct Add {}
 
-    /// Ends the rings to a device.
+    /// Removes a device, which then no longer rings.
     pub(super) struct Remove {
         /// The device's id.
         id: RingDeviceId,
@@ -43,7 +44,7 @@ parameters! {
 #[derive(Serialize, ToSchema)]
 pub(super) struct RingSetup {
     devices: Vec<RingDeviceJson>,
-    /// Whether the caller wants rings by mail. They also need a confirmed address, and a mail server.
+    /// Whether the caller wants rings by email. They also need a confirmed email address, and a mail server.
     mail: bool,
     /// Whether an admin has set Pushover up.
     pushover: bool,
@@ -62,10 +63,10 @@ pub(super) struct RingDeviceJson {
     /// `push`, `ntfy` or `pushover`.
     kind: &'static str,
     name: String,
-    /// The address of the ntfy topic. Keep it secret.
+    /// The URL of the ntfy topic. Keep it secret.
     #[serde(skip_serializing_if = "Option::is_none")]
     url: Option<String>,
-    /// The `ntfy:` address that subscribes the app.
+    /// The `ntfy:` URL that subscribes the app.
     #[serde(skip_serializing_if = "Option::is_none")]
     link: Option<String>,
     /// The rows of the QR code for `link`. `1` is dark.
@@ -93,9 +94,9 @@ pub(super) struct RingDeviceJson {
 
 /// The app takes only a link whose path has one part.
 fn app_link(topic_url: &str) -> Option<String> {
-    let (scheme, place) = topic_url.split_once("://")?;
+    let (scheme, host_and_path) = topic_url.split_once("://")?;
     let security = if scheme == "http" { "&secure=false" } else { "" };
-    (place.matches('/').count() == 1).then(|| format!("ntfy://{place}?display=Lockstep{security}"))
+    (host_and_path.matches('/').count() == 1).then(|| format!("ntfy://{host_and_path}?display=Lockstep{security}"))
 }
 
 impl RingDeviceJson {

@@ -1,4 +1,4 @@
-//! The rings of the open page, and the answer to a ring.
+//! The rings of the web app, and the answer to a ring.
 
 pub(super) mod devices;
 mod preview;
@@ -42,7 +42,7 @@ parameters! {
     /// Lists the alerts and the test that ring for the caller now.
     struct List {}
 
-    /// Answers the caller's test alert, from the open page.
+    /// Answers the caller's test alert, from the web app.
     struct AnswerTest {
         /// The test's id.
         id: AlertId,

@@ -28,7 +28,7 @@ pub(super) struct RingPreview {
     text: String,
     /// The number of alerts that the token acknowledges.
     count: usize,
-    /// The alert's place on the page, which needs a sign-in.
+    /// The alert's path in the web app, which needs a sign-in.
     path: String,
     /// Such as the runbook.
     links: Vec<AlertLink>,

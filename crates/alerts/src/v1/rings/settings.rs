@@ -30,7 +30,7 @@ pub(super) struct RingSettings {
     /// Only the host, because the path may be a secret.
     #[serde(skip_serializing_if = "Option::is_none")]
     webhook: Option<String>,
-    /// The bearer token of the webhook's requests. Only the answer that sets the address has it.
+    /// The bearer token of the webhook's requests. Only the response to the request that sets the URL has it.
     #[serde(skip_serializing_if = "Option::is_none")]
     webhook_secret: Option<String>,
     ntfy_servers: Vec<String>,
@@ -71,7 +71,8 @@ pub(super) struct RingSettingsChange {
     pushover_token: Option<String>,
     /// Replaces `https://api.pushover.net`. A change removes the former token.
     pushover_url: Option<String>,
-    /// It gets each ring and stop, for a gateway to SMS or voice calls. Setting it makes a new secret.
+    /// It gets each ring and stop, for a gateway to SMS or voice calls. Setting it makes a new secret. A new URL is
+    /// used from the next escalation step on. Its requests name the user even if texts are hidden.
     webhook_url: Option<String>,
     /// The other ntfy servers at which people may name a topic.
     ntfy_servers: Option<Vec<String>>,
@@ -110,7 +111,7 @@ async fn address(api: &ClientApi, field: &str, sent: &str) -> Result<Option<Url>
 async fn server(api: &ClientApi, field: &str, sent: &str) -> Result<Option<String>, Invalid> {
     let Some(url) = address(api, field, sent).await? else { return Ok(None) };
     if url.query().is_some() || url.fragment().is_some() {
-        return Err(Invalid::new(field, "must be the address of a server, without ? and #"));
+        return Err(Invalid::new(field, "must be the URL of a server, without ? and #"));
     }
 
     Ok(Some(url.as_str().trim_end_matches('/').to_owned()))
@@ -119,7 +120,7 @@ async fn server(api: &ClientApi, field: &str, sent: &str) -> Result<Option<Strin
 async fn ntfy_servers(api: &ClientApi, sent: &[String]) -> Result<Vec<String>, Invalid> {
     // The store checks this only after the lookups of the names.
     if sent.len() > NTFY_SERVERS_MAX {
-        return Err(Invalid::new("ntfy_servers", format!("must have at most {NTFY_SERVERS_MAX} addresses")));
+        return Err(Invalid::new("ntfy_servers", format!("must have at most {NTFY_SERVERS_MAX} URLs")));
     }
 
     let mut servers = Vec::new();
@@ -133,7 +134,7 @@ async fn ntfy_servers(api: &ClientApi, sent: &[String]) -> Result<Vec<String>, I
     Ok(servers)
 }
 
-/// Checks all fields before the first write. Pushover's address comes first, because it removes the token.
+/// Checks all fields before the first write. Pushover's URL comes first, because it removes the token.
 async fn changes(api: &ClientApi, wanted: &RingSettingsChange) -> Result<Vec<OnCallSetting>, ApiError> {
     let mut all = Vec::new();
     if let Some(sent) = &wanted.pushover_url {

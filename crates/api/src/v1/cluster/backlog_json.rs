@@ -15,7 +15,7 @@ pub struct BacklogJson {
     pub lost_files: u64,
     /// The ids of the ten oldest of these.
     pub lost_ids: Vec<String>,
-    /// Whether the node has yet to carry out a `lockstep erase`.
+    /// Whether a `lockstep erase` is still pending on the node.
     pub must_erase: bool,
     /// Why the node's last try to erase deleted data has failed.
     pub erase_failure: Option<String>,

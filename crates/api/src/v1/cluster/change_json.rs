@@ -27,14 +27,19 @@ impl From<&[Change]> for ChangesJson {
 #[schema(as = ViewChange)]
 pub struct ChangeJson {
     pub view: u64,
+    /// When a node noticed the need for a new view, by that node's clock.
     pub at: String,
     pub text: String,
     pub cause: CauseJson,
     pub primary: u32,
     pub replicas: Vec<u32>,
     pub witnesses: Vec<String>,
+    /// Null until it is known, and permanently if the primary died before it recorded it.
     pub decision: Option<DecisionJson>,
+    /// Null until they are known, and permanently if the primary died before it recorded them.
     pub phases: Option<PhasesJson>,
+    /// The time without service. It is null in the same cases as `phases`. It also stays null if the new primary missed
+    /// the start of the outage, and `text` then gives a lower bound.
     pub stall_ms: Option<u64>,
 }
 
@@ -68,8 +73,10 @@ impl From<&Change> for ChangeJson {
 #[schema(as = Cause)]
 pub struct CauseJson {
     pub text: String,
+    /// The data node that proposed the view.
     pub asked_by: u32,
     pub reasons: Vec<ReasonJson>,
+    /// The voters that noticed the loss of the primary.
     pub seen_by: Vec<SignJson>,
     /// Other voters that the view leaves out, because they did not promise in time.
     pub unheard: Vec<String>,
@@ -99,8 +106,15 @@ fn name(voter: &Voter) -> String {
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Reason)]
 pub struct ReasonJson {
+    /// `founded`, `recovered`, `restored`, `primary_lost`, `set_offline`, `node_joined`, `witness_joined`, `stopped`,
+    /// `removed`, `drained`, `took_over` (a node with a higher id became primary) or `unfinished` (an earlier view
+    /// change had stopped halfway).
     pub kind: Cow<'static, str>,
+    /// The node or witness that the reason is about.
     pub who: Option<String>,
+    /// For `set_offline`: `reset` (closed or refused its connection), `silent` (sent no heartbeats), `slow` (did not
+    /// vote in time), `late` (far slower than the others), `storage` (failing disk, or a log that differs from the
+    /// primary's), `malformed` (rejected a log entry that may be committed) or `gap` (lacks log entries).
     pub fault: Option<Cow<'static, str>>,
     pub ms: Option<u64>,
     /// `disk`, `link` or `machine`, if the node was slow and the cause is known.
@@ -150,6 +164,7 @@ fn fault_json(fault: &LeaveCause) -> (&'static str, Option<u64>) {
 #[schema(as = Sign)]
 pub struct SignJson {
     pub voter: String,
+    /// `reset`, `silent`, `stepped_down` or `restarted`. A primary that stepped down reports about itself.
     pub sign: Cow<'static, str>,
     pub ms: Option<u64>,
 }

@@ -28,7 +28,7 @@ pub struct DelayJson {
     pub writes_ms: u64,
     /// Only while the node is slow.
     pub slow: Option<SlowJson>,
-    /// Only while the node is set aside.
+    /// Only while the node is excluded from the view for being slow.
     pub probation: Option<ProbationJson>,
 }
 

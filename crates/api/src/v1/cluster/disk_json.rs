@@ -19,7 +19,7 @@ pub struct DiskJson {
     pub kinds: Option<KindsJson>,
 }
 
-/// The parts of a data directory. Deleted data counts until the node has freed its room.
+/// The parts of a data directory. Deleted data counts until the node has freed its disk space.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = DiskKinds)]
 pub struct KindsJson {

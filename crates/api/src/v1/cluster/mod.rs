@@ -40,8 +40,11 @@ impl Endpoint for GetCluster {
 
 parameters! {
     /// Explains the last view changes, the newest first.
+    ///
+    /// The cluster keeps the last 1,000 views that served. Without a primary, the node with the latest changes
+    /// responds, so the newest changes may be missing. The status is 503 only if no node responds.
     pub(super) struct ListChanges {
-        /// The most changes in the answer.
+        /// The maximum number of changes in the response.
         limit: Limit,
     }
 }

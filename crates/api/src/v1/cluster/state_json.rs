@@ -19,6 +19,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use utoipa::ToSchema;
 
+/// The cluster's state. Removed nodes and gateways, and witnesses without a place in the view, are not listed.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Cluster)]
 pub struct ClusterJson<'a> {
@@ -39,16 +40,17 @@ pub struct ClusterJson<'a> {
     pub last_backup_at: Option<String>,
     pub sync: Option<SyncJson>,
     pub outlook: Option<OutlookJson>,
+    /// The last ten view changes, the oldest first.
     pub changes: Vec<ChangeJson>,
     /// The primary's measure of each data node. Empty without a primary.
     pub delays: Vec<DelayJson>,
     /// The last batches that took more than a second, the newest first. A data node forgets its own at a restart.
     pub stalls: Vec<StallJson>,
-    /// None while the disks of all data nodes have enough room.
+    /// None while the disks of all data nodes have enough free space.
     pub disk_problem: Option<DiskProblemJson>,
     /// The data nodes that lack files, or have not erased deleted data.
     pub backlogs: Vec<BacklogJson>,
-    /// The problems of the machines, the gravest first. `GET /v1/machines` adds those that only admins may see.
+    /// The problems of the machines, the most serious first. `GET /v1/machines` adds those that only admins may see.
     pub problems: Vec<Problem>,
 }
 
@@ -99,7 +101,7 @@ impl<'a> From<&'a ClusterReport> for ClusterJson<'a> {
 #[schema(as = Gateway)]
 pub struct GatewayJson<'a> {
     pub name: &'a str,
-    /// The address for browsers.
+    /// The URL for browsers.
     pub url: &'a str,
 }
 
@@ -150,7 +152,7 @@ impl<'a> KnownMembers<'a> {
         }
     }
 
-    /// Adds data nodes that the gateway never heard of, and the ids of nodes that do not answer.
+    /// Adds data nodes that the gateway never heard of, and the ids of nodes that do not respond.
     fn add_missing(&self, nodes: &mut Vec<NodeJson<'a>>) {
         for member in self.iter().filter(|member| !member.removed) {
             let (Some(id), address) = (member.peer.voter.node(), member.peer.address.as_str()) else { continue };
@@ -165,7 +167,7 @@ impl<'a> KnownMembers<'a> {
     }
 }
 
-/// A certificate of a process. `ends_at` is its expiry, or the expiry of its authority if that is earlier.
+/// A certificate of a process. `ends_at` is its expiry, or the expiry of its certificate authority if that is earlier.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Certificate)]
 pub struct CertificateJson<'a> {
@@ -196,7 +198,8 @@ fn seconds(since_1970: u64) -> Timestamp {
     Timestamp(since_1970.min(last) * 1_000_000)
 }
 
-/// The failures that the cluster would survive, as a sentence and in numbers.
+/// The failures that the cluster would survive, as a sentence and in numbers. The number 3 stands for 3 or more.
+/// Machines are identified by the host of each address.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = Outlook)]
 pub struct OutlookJson {
@@ -283,13 +286,14 @@ impl From<&View> for ViewJson {
 pub struct NodeJson<'a> {
     pub id: Option<u32>,
     pub address: &'a str,
+    /// `primary`, `replica`, `syncing` (copying data before it joins the view), `drained` or `offline`.
     #[schema(value_type = String)]
     pub state: NodeState,
     pub log_end: Option<u64>,
     pub applied: Option<u64>,
     pub lag: Option<u64>,
     pub disk: Option<DiskJson>,
-    /// The highest cluster version that its program knows.
+    /// The highest cluster version that its binary supports.
     pub speaks: Option<u16>,
     #[schema(value_type = Option<String>)]
     pub detail: Option<Wait>,
@@ -304,7 +308,7 @@ impl<'a> NodeJson<'a> {
 
     fn new(node: &'a NodeAnswer, view: Option<&View>, primary: Option<&NodeReport>) -> Self {
         let status = node.report.as_ref().ok().map(|report| &report.status);
-        // A node that joins or is set aside reports its progress only in `sync`.
+        // A node that joins or is excluded reports its progress only in `sync`.
         let synced = status.filter(|status| status.role == Role::Syncing).and_then(|status| status.sync.as_ref());
         let synced = synced.map_or(0, |sync| sync.index.0);
         let applied = status.map(|status| status.applied.0.max(synced));
@@ -360,6 +364,7 @@ fn node_state(node: &NodeAnswer, view: Option<&View>) -> NodeState {
 pub struct WitnessJson<'a> {
     pub name: Option<String>,
     pub address: &'a str,
+    /// `voting`, `waiting` (for example after it lost its disk) or `offline`.
     #[schema(value_type = String)]
     pub state: WitnessState,
     pub speaks: Option<u16>,
@@ -383,7 +388,7 @@ impl<'a> WitnessJson<'a> {
     }
 }
 
-/// Why the node does not answer, or what it waits for.
+/// Why the node does not respond, or what it waits for.
 fn detail(node: &NodeAnswer) -> Option<Wait> {
     match &node.report {
         Ok(report) => Some(report.status.waiting_for.clone()).filter(|wait| *wait != Wait::Nothing),

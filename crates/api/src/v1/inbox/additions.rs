@@ -11,9 +11,12 @@ use utoipa::ToSchema;
 
 parameters! {
     /// Lists the channels to which another person has added the caller, the newest first. Each stays until it is dismissed.
+    ///
+    /// Default channels, groups and operators cause no entry, and leaving the channel removes it. Read the list again
+    /// after the events `member_added` and `conversation_opened`.
     pub(super) struct ListAdditions {}
 
-    /// Takes the addition to a channel out of the caller's inbox.
+    /// Dismisses the notice that the caller was added to a channel.
     pub(super) struct Dismiss {
         /// The channel's name.
         channel: ChannelName,

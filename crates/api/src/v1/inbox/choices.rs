@@ -1,4 +1,4 @@
-//! Stores what the caller wants to hear of a conversation. `summary.rs` shows the choices.
+//! Stores the caller's notification level for a conversation. `summary.rs` shows the choices.
 
 use actix_web::http::Method;
 use lockstep_chat::{ChannelName, Level, SetLevel};
@@ -43,6 +43,9 @@ impl From<LevelJson> for Level {
 
 parameters! {
     /// Chooses which messages of a conversation reach the caller's inbox, from now on.
+    ///
+    /// The default is `mentions`. At most 200 members of a channel can have `all_with_replies`, which does not follow
+    /// threads that the user has unfollowed.
     pub(super) struct Choose {
         /// The conversation's name.
         channel: ChannelName,

@@ -20,7 +20,7 @@ parameters! {
         id: Timestamp,
     }
 
-    /// Takes "done" back. The message is new again, unless the caller has seen it.
+    /// Removes the mark "done". The message is new again, unless the caller has seen it.
     pub(super) struct RemoveDone {
         /// The message's id.
         id: Timestamp,
@@ -32,7 +32,7 @@ parameters! {
         id: Timestamp,
     }
 
-    /// Takes a message off the caller's saved ones.
+    /// Removes a message from the caller's saved messages.
     pub(super) struct RemoveSaved {
         /// The message's id.
         id: Timestamp,

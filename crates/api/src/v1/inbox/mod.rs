@@ -100,13 +100,23 @@ impl Value for OwnList {
 
 parameters! {
     /// Reads the messages that are new for the caller, newest first, in pages.
+    ///
+    /// A message is new for a user who may read it and did not write it. Imported messages are never new. A reaction is
+    /// not an item, and notifies nobody.
+    ///
+    /// An item leaves the inbox when the user reads the conversation (which does not cover replies without `broadcast`)
+    /// or the thread, marks it as done, unfollows the thread, or mutes the conversation (mentions stay). It also leaves
+    /// after a deletion, retention, an edit that removes the mention, or lost access. Posting removes no item. Only
+    /// "done" removes a reminder, a mention that an edit has added, and a streamed message that mentions the user or
+    /// ends behind their read position.
     pub(super) struct Inbox {
-        /// `saved` and `done` have the messages that the caller has marked so. `mentions` also has those that were read.
-        /// `reactions` has the caller's own messages to which others have reacted, the latest reaction first.
+        /// `saved` and `done` have the messages that the caller has marked so, sorted by id. `mentions` also has
+        /// mentions that were read, and those by group or keyword, but not those that an edit has added. `reactions`
+        /// has the caller's own messages to which others have reacted, the latest reaction first.
         list: OwnList,
         /// Only new messages with one of these reasons. Send it with each page.
         reason: Vec<Reason>,
-        /// The most items on the page. A page of long messages has fewer.
+        /// The maximum number of items on the page. A page of long messages has fewer.
         limit: Limit,
         /// The `next` of the previous page.
         cursor: Cursor,
@@ -116,7 +126,12 @@ parameters! {
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = InboxItem)]
 pub struct ItemJson<'a> {
-    /// `mention`, `direct`, `reply`, `everyone`, `channel`, `keyword` or `reminder`. Null outside the list `new`.
+    /// Null outside the list `new`. Otherwise the first that applies: `reminder` (also for an own message), `mention`
+    /// (also by a group, by an edit, or in a public channel that the user has not joined), `keyword` (in the user's
+    /// channels), `direct`, `reply` (in a followed thread), `everyone` (`@channel`, `@here` or `@everyone`, if the user
+    /// was a member by then), `channel` (at the level `all` or `all_with_replies`). The last two do not apply to
+    /// replies without `broadcast`. An `@channel` that an edit adds reaches only members who have not read that far,
+    /// and a group that an edit adds notifies nobody.
     pub reason: Option<&'a str>,
     pub message: MessageJson<'a>,
 }

@@ -12,7 +12,10 @@ use std::ops::Not;
 use utoipa::ToSchema;
 
 parameters! {
-    /// Lists what is new for the caller, without the texts.
+    /// Lists the caller's new inbox items, without the texts.
+    ///
+    /// Count the items for a badge. Read the summary again after a message that may concern the user, and after the
+    /// events `inbox_changed`, `inbox_item` and `conversation_read`, which need a token.
     pub(super) struct GetSummary {}
 }
 
@@ -20,7 +23,8 @@ parameters! {
 struct NewItem<'a> {
     id: Id,
     channel: &'a str,
-    /// `mention`, `direct`, `reply`, `everyone`, `channel`, `keyword` or `reminder`. No read position ends a `reminder`.
+    /// `mention`, `direct`, `reply`, `everyone`, `channel`, `keyword` or `reminder`. Reading does not remove a
+    /// `reminder`.
     reason: &'static str,
     /// For a reply: the first message of its thread.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -28,7 +32,8 @@ struct NewItem<'a> {
     /// For a reply: whether the channel shows it, too.
     #[serde(skip_serializing_if = "Not::not")]
     broadcast: bool,
-    /// An edit added the mention, or a streamed message ended behind the read position. No position ends such an item: mark it as done.
+    /// An edit added the mention, or a streamed message ended behind the read position. Reading does not remove such an
+    /// item, so mark it as done.
     #[serde(skip_serializing_if = "Not::not")]
     edited: bool,
 }

@@ -18,24 +18,33 @@ const FOLLOW: &str = "/v1/messages/{thread}/follow";
 const ERRORS: &[Code] = &[Code::MessageNotFound];
 
 parameters! {
-    /// Lists the threads that the caller follows, in pages. The one that last needed the caller comes first.
+    /// Lists the threads that the caller follows, in pages. A thread moves to the top with the caller's own reply, and
+    /// with the first reply that the caller has not read.
     pub(super) struct ListThreads {
-        /// The most threads on the page.
+        /// The maximum number of threads on the page.
         limit: Limit,
         /// The `next` of the previous page.
         cursor: Cursor,
     }
 
     /// Lists the threads with unread replies in the caller's conversations, also those that the caller does not follow.
+    ///
+    /// A reply without `broadcast` is unread while it is newer than the caller's read positions in both the
+    /// conversation and the thread. Muted conversations are left out, and so are replies that are the caller's own,
+    /// done, deleted or imported. A request examines the newest 500 replies of each conversation, and 10,000 in all.
     pub(super) struct ListUnreadThreads {}
 
-    /// Tells whether the caller follows a thread, and how far the caller has read it.
+    /// Shows whether the caller follows a thread, and how far the caller has read it.
     pub(super) struct GetFollow {
         /// The id of any message of the thread.
         thread: Timestamp,
     }
 
     /// Follows a thread. Its replies reach the caller's inbox from now on.
+    ///
+    /// A user automatically follows a thread after beginning it, replying in it or being mentioned in it, and follows
+    /// all threads of a direct message. After unfollowing, the user follows again after a mention, an own reply or a
+    /// direct reply. In an imported thread, the first author and the authors of the last 50 replies follow.
     pub(super) struct Follow {
         /// The id of any message of the thread.
         thread: Timestamp,
@@ -47,7 +56,7 @@ parameters! {
         thread: Timestamp,
     }
 
-    /// Notes that the caller has read a thread up to a reply.
+    /// Records that the caller has read a thread up to a reply.
     pub(super) struct SetThreadRead {
         /// The id of any message of the thread.
         thread: Timestamp,

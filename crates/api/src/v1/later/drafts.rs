@@ -23,6 +23,9 @@ parameters! {
     }
 
     /// Replaces the caller's draft of a conversation or a thread, unless another device has changed it.
+    ///
+    /// A user has one draft for each conversation and thread, and at most 200. After `changed_meanwhile`, read the
+    /// draft again and merge the texts. Each save is a replicated write, so save after a pause in typing.
     struct Save {
         /// The channel's name.
         channel: ChannelName,

@@ -22,6 +22,9 @@ parameters! {
     struct GetLater {}
 
     /// Saves a message, and sets or moves its reminder. When it is due, the message enters the caller's inbox.
+    ///
+    /// A user has at most 1,000 reminders. Unsaving the message removes its reminder. If the message is deleted before
+    /// the reminder is due, it is unsaved, and the bot "Lockstep" notifies the user.
     struct Set {
         /// The message's id.
         id: Timestamp,

@@ -1,4 +1,4 @@
-//! The rule of a repeating reminder, in requests and answers.
+//! The rule of a repeating reminder, in requests and responses.
 
 use lockstep_chat::{Invalid, Repeat, RepeatUnit, Timestamp};
 use lockstep_gateway::repeats;
@@ -18,19 +18,25 @@ enum UnitJson {
     Year,
 }
 
+/// The rule of a series of reminders.
+///
+/// A series keeps its id, counts as one scheduled message, and is stopped by `DELETE`. A new `at` moves the next
+/// occurrence, and the regular ones follow it. All occurrences that an outage has missed give one post, and a refused
+/// post pauses the series until it gets a new `at`. A month without the day uses its last day. A skipped local time
+/// comes later, and a repeated one comes once.
 #[derive(Deserialize, Serialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 #[schema(as = Repeat)]
 pub(super) struct RepeatJson {
     every: UnitJson,
-    /// 2 means every second day, week, month or year. The default is 1.
+    /// 1 to 99. For example, 2 means every second day, week, month or year. The default is 1.
     #[schema(minimum = 1, maximum = 99)]
     interval: Option<u8>,
-    /// Only for weeks: 1 is Monday, and 7 is Sunday. The default is the day of the first turn.
+    /// Only for weeks: 1 is Monday, and 7 is Sunday. The default is the day of the first occurrence.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(max_items = 7)]
     weekdays: Option<Vec<u32>>,
-    /// A name such as Europe/Berlin. Each turn has the local time of the first.
+    /// A name such as Europe/Berlin. Each occurrence has the local time of the first.
     time_zone: String,
 }
 

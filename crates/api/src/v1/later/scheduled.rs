@@ -49,24 +49,37 @@ pub(super) fn routes() -> Vec<Route> {
 }
 
 parameters! {
-    /// Lists the caller's scheduled messages and reminders with a text, in the order of their writing, in pages.
+    /// Lists the caller's scheduled messages and reminders with a text, in the order of their creation, in pages.
     struct List {
-        /// The most items on the page. A page of long messages has fewer.
+        /// The maximum number of items on the page. A page of long messages has fewer.
         limit: Limit,
         /// The `next` of the previous page.
         cursor: Cursor,
     }
 
     /// Schedules a message. It is posted once, with the rights that the caller has at that time.
+    ///
+    /// A time in the past is due at once. The message is never posted early. It usually appears within 3 s, or else
+    /// after an outage. The median of the machines' clocks decides. A user has at most 500 scheduled messages and text
+    /// reminders, which are sent in the order of their times and then of their creation. Each change causes
+    /// `later_changed`.
+    ///
+    /// If the post is refused, the message stays in the list with a `failure`, and the bot "Lockstep" notifies the
+    /// author. A full disk only delays it. Scheduled messages are deleted when the account loses access or an app gets
+    /// new secrets, but not when a token is revoked.
     struct Schedule {
         /// The channel's name. Without `#`, it is refused if it also fits an older private channel of the caller.
         channel: TypedChannel,
     }
 
     /// Sets a reminder with a text, which may repeat. Without a `channel`, the server's own bot writes it to the caller.
+    ///
+    /// The bot puts "Reminder: " in the user's language before the text, and truncates the result to 40,000 characters.
+    /// That message is saved, and enters the inbox with the reason `reminder`. To remind another person, open the
+    /// direct message first.
     struct Remind {}
 
-    /// Changes the text or the time of a scheduled message. A new time gives one that has failed another try.
+    /// Changes the text or the time of a scheduled message. If the message has failed, a new time retries it.
     struct Change {
         /// The id of the scheduled message.
         id: ScheduledId,
@@ -78,7 +91,8 @@ parameters! {
         id: ScheduledId,
     }
 
-    /// Posts a scheduled message now. A repeat gets `scheduled_not_found`, and posts nothing.
+    /// Posts a scheduled message now. A repeated request gets `scheduled_not_found`, and posts nothing. Reminders are
+    /// refused.
     struct SendNow {
         /// The id of the scheduled message.
         id: ScheduledId,
@@ -197,7 +211,7 @@ struct NewScheduled {
     /// At most 366 days ahead.
     #[schema(format = DateTime)]
     at: String,
-    /// The id of the message that this one answers.
+    /// The id of the message that this one replies to.
     thread: Option<String>,
     /// For a reply: whether the channel shows it, too.
     broadcast: Option<bool>,
@@ -235,7 +249,7 @@ struct NewReminder {
     at: String,
     /// The conversation in which the caller posts the reminder, with the rights of that time.
     channel: Option<String>,
-    /// With it, `at` is the first turn.
+    /// Makes the reminder a series, with `at` as its first occurrence.
     repeat: Option<RepeatJson>,
 }
 

@@ -33,28 +33,37 @@ struct NewMessageJson {
     /// Lockstep never changes it, unless `from_markdown` is true.
     #[schema(min_length = 1, max_length = 40_000)]
     text: String,
-    /// The id of the message that this one answers.
+    /// The id of the message that this one replies to.
     thread: Option<String>,
     /// For a reply: whether the channel shows it, too.
     broadcast: Option<bool>,
-    /// The ids of files that the caller has uploaded to this channel.
+    /// The ids of up to 10 files that the caller has uploaded to this channel.
     #[schema(max_items = 10)]
     files: Option<Vec<String>>,
-    /// The id of a message, which this one then carries as a copy. It needs the scope `all`.
+    /// The id of a message, which this one then carries as a copy. It needs the scope `all`. `text` is the comment. For
+    /// no comment, send "Forwarded message", which the web app hides. To forward files, copy them with
+    /// `POST /v1/files/{id}/copies`.
     forward: Option<String>,
     /// With `forward`: that message's `text` as you read it. The post is refused if it has another text by now.
     forward_text: Option<String>,
-    /// For a reply: the id of the newest message of the thread that the caller has read. A later reply refuses the post.
+    /// For a reply: the id of the newest message of the thread that the caller has read. The post is refused if there
+    /// is a later reply. Edits do not count, but the caller's own replies do. An id that is not one of the replies
+    /// counts as the first message. This field and `answers_item` each work alone, and need a token that may also read.
     last_seen_id: Option<String>,
     /// The id of an inbox item. The post marks it as done, and is refused if it is done already.
     answers_item: Option<String>,
-    /// Whether the text goes on in pieces. The first piece replaces the text `…`.
+    /// Whether the text is streamed in chunks. The first chunk replaces the text `…`. While the message grows, it
+    /// mentions nobody and is in no inbox. Deleting it returns its `answers_item` to the inbox, and an app can get that
+    /// deletion without an earlier event. A streamed message has no `edited_at`.
     streaming: Option<bool>,
     /// With `streaming`: what the author is doing. It is cut at 80 characters.
     streaming_status: Option<String>,
-    /// Whether to convert the text from Markdown. For a streamed message, say so when you finish it.
+    /// Whether to convert the text from Markdown. Tables stay tables, and an escaped character such as `\*` stays
+    /// literal. For a streamed message, set this field when you finish it.
     from_markdown: Option<bool>,
-    /// Makes the text the question of a poll. It needs the scope `all`.
+    /// Makes the text the question of a poll. It needs the scope `all`. A poll has 2 to 10 options, and at most 10,000
+    /// voters. It cannot be streamed or scheduled, or forward a message. Assistants can only read polls, and Slack's
+    /// API shows only the question.
     poll: Option<NewPollJson>,
     /// For programs: any JSON object of up to 32 KiB.
     #[schema(value_type = Option<Object>)]
@@ -88,7 +97,8 @@ struct MessageEditJson {
     text: String,
     /// The message's `edited_at` as you read it, or null if it had none. The edit is refused if another one came since.
     edited_at: Option<String>,
-    /// Replaces the extras. Null removes them.
+    /// Replaces the extras. Null removes them. If the field is absent, the edit removes the keys `text`, `blocks` and
+    /// `attachments`, which repeat the old text, and keeps the others.
     #[schema(value_type = Option<Object>)]
     extras: (),
 }

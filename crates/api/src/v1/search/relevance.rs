@@ -2,7 +2,8 @@
 //!
 //! The gateway reads a window of the newest hits, and sorts it by score and then by time. The cursor carries the ids of
 //! the window's other hits, so posts and edits make no page repeat or skip one. The next window follows them. A score
-//! depends only on its own message, because statistics of the index would differ by node, and tell of private texts.
+//! depends only on its own message, because statistics of the index would differ by node, and leak facts about private
+//! texts.
 
 use super::{Search, forms};
 use crate::v1::paging::{CursorState, PageJson, Ranking};
@@ -27,18 +28,18 @@ const BREVITY_POINTS: usize = 40;
 
 /// The text, the names of the files, the options of a poll and a forwarded copy, without markup.
 fn scored_text(text: &str, notes: &[Note]) -> String {
-    let mut pieces = vec![text];
+    let mut parts = vec![text];
     for note in notes {
         if let Note::Files(files) = note {
-            pieces.extend(files.iter().map(|file| file.info.name.as_str()));
+            parts.extend(files.iter().map(|file| file.info.name.as_str()));
         } else if let Note::Poll(poll) = note {
-            pieces.extend(poll.terms.options.iter().map(|option| option.as_str()));
+            parts.extend(poll.terms.options.iter().map(|option| option.as_str()));
         } else if let Note::Forward(forward) = note {
-            pieces.push(forward.text.as_str());
+            parts.push(forward.text.as_str());
         }
     }
 
-    let letters = pieces.into_iter().flat_map(|piece| piece.chars().chain(['\n']));
+    let letters = parts.into_iter().flat_map(|part| part.chars().chain(['\n']));
     parse(&String::from_iter(letters.take(SCORED_CHARS_MAX))).plain()
 }
 
@@ -70,13 +71,13 @@ fn score(wanted: &[Vec<Pattern>], text: &str) -> usize {
     if contains_at_word_start(&folded, &typed.join(" ")) {
         points += PHRASE_POINTS;
     }
-    let place_of = |pattern: &Pattern| match pattern {
+    let offset_of = |pattern: &Pattern| match pattern {
         Pattern::Loose(word) => word.spellings().find_map(|spelling| folded.find(spelling)),
         Pattern::Phrase(_) | Pattern::Stem(_) => folded.find(pattern.text()),
     };
-    let places: Vec<usize> =
-        wanted.iter().map(|choices| choices.iter().find_map(place_of)).collect::<Option<_>>().unwrap_or_default();
-    if let (Some(first), Some(last)) = (places.iter().min(), places.iter().max()) {
+    let offsets: Vec<usize> =
+        wanted.iter().map(|choices| choices.iter().find_map(offset_of)).collect::<Option<_>>().unwrap_or_default();
+    if let (Some(first), Some(last)) = (offsets.iter().min(), offsets.iter().max()) {
         points += NEARNESS_POINTS.saturating_sub((last - first) / 4);
     }
     points
@@ -139,7 +140,7 @@ async fn continue_window(context: &Context<'_>, ranking: &mut Ranking) -> Result
     let read = FindMessages { terms: vec![Term::Among(ids.clone())], resume: Box::default(), ..ranking.read.clone() };
     let Hits { page, next } = context.read(read).await?;
 
-    // Long messages cut a page short. Otherwise a missing message is deleted, or out of the caller's reach.
+    // Long messages cut a page short. Otherwise a missing message is deleted, or not visible to the caller.
     let done: Vec<_> =
         if next.is_some() { page.messages.iter().map(|message| message.id).collect() } else { ids.clone() };
     ranking.rest.retain(|id| !done.contains(id));

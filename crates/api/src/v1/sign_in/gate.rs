@@ -22,7 +22,8 @@ pub(super) async fn write(context: &Context<'_>, user: &UserName, change: Factor
     }
 }
 
-/// Uses a code up, if the account has a second factor. The client learns the verdict only after the store has it.
+/// Uses a code up, if the account uses two-factor authentication. The client learns the verdict only after the store
+/// has it.
 pub(super) async fn use_code(context: &Context<'_>, state: &SignInState, code: Option<&str>) -> Result<(), ApiError> {
     let (Some(account), Some(factor)) = (&state.account, &state.factor) else { return Ok(()) };
     let code = code.ok_or(SignInRefusal::CodeNeeded)?;
@@ -86,7 +87,7 @@ impl Pass {
         Self::of(context, ReadSignIn::User(user.clone()), offered).await
     }
 
-    /// For a person without an account. The wanted handle may be another user's, so only the team's rules count.
+    /// For a person without an account. The wanted username may be another user's, so only the team's rules count.
     pub async fn of_newcomer(context: &Context<'_>, offered: Offered<'_>) -> Result<Self, ApiError> {
         Self::of(context, ReadSignIn::Rules, offered).await
     }

@@ -1,4 +1,4 @@
-//! Single sign-on, the second factor, passkeys, and the team's rules for them.
+//! Single sign-on, two-factor authentication, passkeys, and the team's rules for them.
 //!
 //! Not here: passwords (`passwords.rs`), and sessions (`session.rs`).
 

@@ -1,4 +1,4 @@
-//! Sets a second factor up, renews its recovery codes, and removes it.
+//! Sets up two-factor authentication, renews its recovery codes, and turns it off.
 
 use super::gate::{self, Enrolment};
 use super::{codes, own_state};
@@ -24,26 +24,27 @@ const ERRORS: &[Code] = &[
 ];
 
 parameters! {
-    /// Makes a secret for an authenticator app, with its QR code. It stores nothing.
+    /// Generates a secret for an authenticator app, with its QR code. It stores nothing.
     pub(super) struct Propose {}
 
-    /// Gives the caller a second factor. This ends the caller's other sessions.
+    /// Turns on two-factor authentication for the caller. This revokes the caller's other sessions.
     pub(super) struct Add {}
 
-    /// Removes the caller's second factor. If the team requires one, this ends the caller's sessions.
+    /// Turns off two-factor authentication for the caller. If the team requires it, this revokes the caller's sessions.
     pub(super) struct Remove {}
 
     /// Replaces the caller's recovery codes.
     pub(super) struct Renew {}
 
-    /// Removes a user's second factor, and ends the user's sessions and the devices that alerts ring.
+    /// Resets a user's two-factor authentication. This also revokes the user's sessions, and removes the devices that
+    /// ring for alerts.
     pub(super) struct Reset {
-        /// The user's handle.
+        /// The username.
         handle: UserName,
     }
 }
 
-/// Names the entry in the app. Send one of the fields.
+/// The account whose name the authenticator app shows. Send one of the fields.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct FactorOwner {
@@ -60,7 +61,7 @@ impl JsonBody for FactorOwner {
 pub(super) struct ProposedFactor {
     /// In Base32.
     factor_secret: String,
-    /// An `otpauth:` address.
+    /// An `otpauth:` URI.
     uri: String,
     /// The rows of the QR code for `uri`, without its margin. `1` is dark, and `0` is light.
     qr: Vec<String>,
@@ -129,7 +130,7 @@ impl Endpoint for Add {
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct BothFactors {
-    /// The caller's own password. Without it, the answer is `password_needed`.
+    /// The caller's own password. Without it, the response is `password_needed`.
     pub(super) password: Option<String>,
     /// A one-time code or a recovery code.
     pub(super) one_time_code: Option<String>,
@@ -180,7 +181,7 @@ impl Endpoint for Renew {
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct FactorReset {
-    /// The caller's own password. Only a browser's session needs it.
+    /// The caller's own password. It is required only with a browser session.
     pub(super) password: Option<String>,
 }
 

@@ -1,4 +1,4 @@
-//! The team's rules for the sign-in, and the caller's own ways in. `GET /v1/session` also has the rules.
+//! The team's rules for the sign-in, and the caller's own sign-in methods. `GET /v1/session` also has the rules.
 
 use super::{own_state, state};
 use actix_web::http::Method;
@@ -18,9 +18,9 @@ pub struct RulesJson {
     provider: Option<String>,
     /// `on`, `admins` or `off`.
     passwords: &'static str,
-    /// Whether a sign-in with a password needs a second factor.
+    /// Whether a sign-in with a password needs two-factor authentication.
     second_factor_required: bool,
-    /// Whether the people of the provider may have passkeys for its outages.
+    /// Whether users of single sign-on may have passkeys for outages of the provider.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     sso_passkeys: bool,
 }
@@ -90,11 +90,11 @@ impl Endpoint for GetOwn {
 pub(super) struct SignInPatch {
     /// `on`, `admins` or `off`. Sessions stay.
     passwords: Option<String>,
-    /// True ends the sessions of all users who have a password and no second factor.
+    /// True revokes the sessions of all users who have a password but no two-factor authentication.
     second_factor_required: Option<bool>,
-    /// True lets the people of the provider add passkeys, which work while it is down.
+    /// True lets users of single sign-on add passkeys, which work while the provider is down.
     sso_passkeys: Option<bool>,
-    /// The caller's own password. Only a browser's session needs it.
+    /// The caller's own password. It is required only with a browser session.
     password: Option<String>,
 }
 

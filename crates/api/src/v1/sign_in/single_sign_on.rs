@@ -107,25 +107,28 @@ async fn provider_client(context: &Context<'_>) -> Result<(Provider, OpenId, Per
 }
 
 parameters! {
-    /// Begins a sign-in at the team's provider. The answer sets a cookie for 15 minutes.
+    /// Begins a sign-in at the team's identity provider. The response sets a signed cookie for 15 minutes, which holds
+    /// the state, the nonce and the PKCE verifier. The provider redirects the browser to `/sso` with `code` and
+    /// `state`, which `POST /v1/sso/finish` takes.
     pub(super) struct Begin {}
 
-    /// Finishes a sign-in at the provider, through any gateway. The answer sets the cookie of a session.
+    /// Finishes a sign-in at the identity provider, through any gateway. The response sets the session cookie. An ID
+    /// token with a wrong issuer, audience, nonce or signature gets `provider_failed`.
     pub(super) struct Finish {}
 }
 
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SignOnWish {
-    /// The path that the page opens afterwards. Any other text counts as `/`.
+    /// The path that the web app opens afterwards. Any other text counts as `/`.
     next: Option<String>,
     /// The secret of a password link. Its account is connected to the provider.
     secret: Option<String>,
-    /// Connects the account of this browser's session to the provider. This needs `password`.
+    /// Connects the account of this browser session to the provider. This needs `password`.
     #[serde(default)]
     connect: bool,
     password: Option<String>,
-    /// A one-time code or a recovery code, if the account to connect has a second factor.
+    /// A one-time code or a recovery code, if the account to connect uses two-factor authentication.
     one_time_code: Option<String>,
 }
 
@@ -157,7 +160,7 @@ async fn voucher(
 
 #[derive(Serialize, ToSchema)]
 pub(super) struct ProviderAddress {
-    /// The browser opens this address.
+    /// The URL that the browser opens.
     url: String,
     /// Like `url`, but without the request for a refresh token. Open it if the sign-in at `url` fails.
     fallback_url: Option<String>,
@@ -201,7 +204,7 @@ impl Endpoint for Begin {
     }
 }
 
-/// The parameters that the provider has added to the redirect address.
+/// The parameters that the provider has added to the redirect URL.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct ProviderAnswer {

@@ -1,4 +1,4 @@
-//! Answers one request of a web socket, with the same endpoint as over HTTP.
+//! Answers one request of a WebSocket, with the same endpoint as over HTTP.
 
 use actix_web::http::StatusCode;
 use actix_web::web;
@@ -27,7 +27,7 @@ use std::sync::Arc;
 use std::time::Instant;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-/// An answer needs no room if it exceeds its request's body by less.
+/// A response needs no reserved memory if it exceeds its request's body by less than this.
 const FREE_BYTES: usize = 4_096;
 
 /// A request as the client sends it.
@@ -62,7 +62,7 @@ pub struct Client {
     space: Arc<Semaphore>,
 }
 
-/// An answer that waits for the client.
+/// A response that waits for the client.
 pub struct Ready {
     pub answer: ByteString,
     pub request_bytes: usize,
@@ -73,7 +73,7 @@ pub struct Ready {
 /// The traces of a request, also of one that failed.
 #[derive(Default)]
 struct Traces {
-    /// The place in the table of routes.
+    /// The index in the table of routes.
     route: Option<usize>,
     space: Option<OwnedSemaphorePermit>,
 }
@@ -90,7 +90,7 @@ impl Client {
         Self { site: context.site.clone(), caller, budget, key, address: context.address, space }
     }
 
-    /// `claim` counts the request, and then its answer.
+    /// `claim` counts the request, and then its response.
     pub async fn answer(&self, text: &str, mut claim: Claim) -> Ready {
         let begun = Instant::now();
         let mut traces = Traces::default();
@@ -116,7 +116,7 @@ impl Client {
         self.site.api.count_request(self.key.clone(), now)
     }
 
-    /// The answer to a message that has no number.
+    /// The response to a message that has no number.
     pub fn refusal(&self, error: ApiError) -> Ready {
         let answer = message(None, &Err(error));
         Ready { claim: self.budget.claim(answer.len()), answer, request_bytes: 0, space: None }
@@ -183,7 +183,7 @@ impl Client {
     }
 }
 
-/// An answer with the same body as over HTTP. The status and the headers become fields.
+/// A response with the same body as over HTTP. The status and the headers become fields.
 fn message(n: Option<u64>, answered: &Result<Success, ApiError>) -> ByteString {
     let mut text = String::with_capacity(answered.as_ref().map_or(512, |reply| reply.json.len() + 128));
     text.push_str(r#"{"type":"answer""#);

@@ -41,7 +41,7 @@ pub struct Takes {
 }
 
 impl Takes {
-    /// One check is enough, because a token's kind never changes. The event stream notices when the token ends.
+    /// One check is enough, because a token's kind never changes. The event stream notices when the token is revoked.
     pub async fn of(context: &Context<'_>, events: &Subscription) -> Result<Self, ApiError> {
         let presence = events.has_signals()
             && match context.caller.proof {
@@ -115,7 +115,10 @@ fn decode<T: DeserializeOwned>(field: &str, json: &RawValue) -> Result<T, Invali
 fn people(json: &RawValue) -> Result<Option<Vec<UserName>>, Invalid> {
     let people: Option<Vec<UserName>> = decode("people", json)?;
     if people.as_ref().is_some_and(|people| people.len() > PEOPLE_MAX) {
-        return Err(Invalid::new("people", format!("has {PEOPLE_MAX} handles at most; send null for everybody")));
+        return Err(Invalid::new(
+            "people",
+            format!("must have at most {PEOPLE_MAX} usernames; send null for everybody"),
+        ));
     }
     Ok(people)
 }

@@ -9,7 +9,7 @@ use crate::signals::Interest;
 use lockstep_chat::{ChannelName, UserName};
 use std::collections::BTreeSet;
 
-/// About the memory of a named person with its topic, beside the handle's text.
+/// About the memory of a named person with its topic, beside the username's text.
 const PERSON_BYTES: usize = 96;
 
 pub(super) struct Presence {

@@ -13,7 +13,7 @@ use utoipa::ToSchema;
 #[schema(as = AlertDetails)]
 pub struct AlertDetailsJson {
     pub alert: AlertJson,
-    /// The oldest first.
+    /// The oldest first. It keeps the first 100 entries and the newest 400.
     pub timeline: Vec<AlertMoment>,
 }
 
@@ -45,7 +45,7 @@ pub struct AlertMoment {
     pub due_at: Option<Instant>,
     /// The people who were rung.
     pub people: Vec<String>,
-    /// The ways by which a step has rung, or by which a person has answered.
+    /// The notification methods by which a step has rung, or by which a person has responded.
     pub ways: Vec<Cow<'static, str>>,
     /// From 1.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -59,7 +59,7 @@ pub struct AlertMoment {
     /// The names of the first few of those members.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub members: Option<Vec<String>>,
-    /// For news: the severity to which the alert has risen.
+    /// For `news`: the severity to which the alert has risen.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub severity: Option<Cow<'static, str>>,
     /// For a restart: `news`, `timeout`, `snooze`, `pause`, `source`, `settings` or `still_firing`.

@@ -1,4 +1,4 @@
-//! The circuit breaker of an app's address. While its check fails or a pause runs, no event is sent, so no try counts.
+//! The circuit breaker of an app's URL. While its check fails or a pause runs, no event is sent, so no try counts.
 
 use super::retries::{BACKOFF_MIN, Reason, backoff};
 use crate::apps::app::ACK_TIMEOUT;
@@ -14,7 +14,7 @@ const SINGLY_FOR: Duration = Duration::from_secs(600);
 const UNCHECKED_FAILURES_MAX: usize = 8;
 
 pub(super) struct Breaker {
-    /// It is set at first, because no event may go to an address that has not passed a check.
+    /// It is set at first, because no event may go to a URL that has not passed a check.
     needs_check: bool,
     paused_until: Instant,
     /// The pauses since the last success.
@@ -58,7 +58,7 @@ impl Breaker {
         self.apply_retry_after(retry_after, now);
     }
 
-    /// The error is the answer's `Retry-After`.
+    /// The error is the response's `Retry-After`.
     pub(super) fn on_check(&mut self, result: Result<(), Duration>, took: Duration, now: Instant) {
         if took > ACK_TIMEOUT {
             self.singly_until = now + SINGLY_FOR;

@@ -1,6 +1,11 @@
-//! Chooses the next request to an app's address, and judges its outcome. It does no I/O, and reads no clock.
+//! Chooses the next request to an app's URL, and judges its outcome. It does no I/O, and reads no clock.
 //!
-//! One quick repeat and one late repeat run at a time. So an event that kills a worker cannot break each try of another.
+//! Up to 8 requests run at once, and new events wait while 100 conversations have a queue. Only one quick retry and one
+//! late retry run at a time, so an event that kills a worker cannot break every attempt of another event.
+//!
+//! After a 429, a 503 or a check that takes more than 3 s, requests go one at a time for 10 minutes. The URL is also
+//! checked after 8 failures in a row, with pauses of up to 10 s. A retry has `X-Slack-Retry-Num`, unless the earlier
+//! requests ended with 429, 503, or a prompt 502 or lost connection.
 
 use super::breaker::Breaker;
 use super::queue::{Attempt, Queue};

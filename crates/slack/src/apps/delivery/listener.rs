@@ -137,7 +137,7 @@ impl<'a> Listener<'a> {
         Ok(all)
     }
 
-    /// A change that is set aside has none.
+    /// A change that is excluded has none.
     pub(super) async fn events(&self, change: &FeedEvent, joined: &JoinTimes) -> Result<Vec<Event>, SlackError> {
         if !self.hears(change, joined) {
             return Ok(Vec::new());

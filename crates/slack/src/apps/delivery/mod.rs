@@ -6,6 +6,15 @@
 //! position moves on. The next holder tries all late events at once. `event_id` is a hash of the position, the time and
 //! the type, so every holder computes the same id, and a restored history gets other ids.
 //!
+//! An app keeps 10,000 late events, beyond which some are given up after 10 minutes. While 20,000 events are
+//! unfinished, new ones wait in each conversation that has 50, and at 25,000 in all conversations. Each user has a
+//! quota of these limits. A change of the app's settings or of the delivering gateway restarts the retry schedule.
+//! After more than 24 hours, the app continues with the oldest remaining event, and admins see `gap_at`.
+//!
+//! An event is read up to 2 s before it is sent. A mention that an edit adds causes `app_mention` only if the event is
+//! read again after a restart. In a private conversation, events begin with the bot's latest invitation, and an app
+//! gets no `group_deleted`.
+//!
 //! The rules for retries have these reasons:
 //!
 //! - Every failed attempt counts, because the gateway cannot know its cause. With a day of attempts, a wrong count
@@ -132,8 +141,8 @@ impl Workers<'_> {
             let mut now = progress.borrow().clone();
             now.finished = now.finished.into_iter().take(FINISHED_MAX).collect();
             // The job's own writes move only the position. They must not cause further ones.
-            let is_news = AppProgress { position: now.position.clone(), ..stored.progress.clone() } != now;
-            is_news.then(|| (stored.record.name.clone(), stored.record.created_at, now))
+            let has_changed = AppProgress { position: now.position.clone(), ..stored.progress.clone() } != now;
+            has_changed.then(|| (stored.record.name.clone(), stored.record.created_at, now))
         });
         let save = SaveAppProgress { lease: self.lease.number, apps: changed.collect() };
         if save.apps.is_empty() { Ok(()) } else { self.lease.write(save).await.map(drop) }

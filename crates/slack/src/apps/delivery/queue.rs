@@ -17,7 +17,7 @@ pub(crate) const EVENTS_MAX: usize = 25_000;
 /// From this many unfinished events on, each conversation has only its quota. So a failing one cannot fill the queue.
 const CROWDED: usize = 20_000;
 const QUOTA: usize = 50;
-/// A user's part of the places beyond `CROWDED`, in all conversations together, and of the late events.
+/// A user's part of the slots beyond `CROWDED`, in all conversations together, and of the late events.
 const USER_QUOTA: usize = 1_000;
 /// Beyond this many late events, some are given up. Bolt never acknowledges an event without a listener.
 const LATE_MAX: usize = 10_000;

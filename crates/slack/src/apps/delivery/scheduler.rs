@@ -28,7 +28,7 @@ impl Scheduler {
         if waiting.len() > 1 {
             return false;
         }
-        self.take_place(number, user.clone()).is_some()
+        self.take_slot(number, user.clone()).is_some()
     }
 
     /// Returns the events that may begin now.
@@ -37,28 +37,28 @@ impl Scheduler {
         let Some((_, user)) = waiting.pop_front_if(|(first, _)| *first == number) else { return Vec::new() };
         let next = waiting.front().cloned();
 
-        let mut begun = Vec::from_iter(self.free_place(number, &user));
+        let mut begun = Vec::from_iter(self.free_slot(number, &user));
         match next {
-            Some((next, user)) => begun.extend(self.take_place(next, user)),
+            Some((next, user)) => begun.extend(self.take_slot(next, user)),
             None => drop(self.conversations.remove(conversation)),
         }
         begun
     }
 
-    /// Returns the event, unless it must wait for a place.
-    fn take_place(&mut self, number: u64, user: UserName) -> Option<u64> {
+    /// Returns the event, unless it must wait for a slot.
+    fn take_slot(&mut self, number: u64, user: UserName) -> Option<u64> {
         let firsts = self.firsts.entry(user).or_default();
         firsts.push_back(number);
         (firsts.len() <= SLOTS_OF_USER).then_some(number)
     }
 
-    /// Returns the event that gets the place.
-    fn free_place(&mut self, number: u64, user: &UserName) -> Option<u64> {
+    /// Returns the event that gets the slot.
+    fn free_slot(&mut self, number: u64, user: &UserName) -> Option<u64> {
         let firsts = self.firsts.get_mut(user)?;
-        let place = firsts.iter().position(|first| *first == number)?;
-        let next = if place < SLOTS_OF_USER { firsts.get(SLOTS_OF_USER).copied() } else { None };
+        let index = firsts.iter().position(|first| *first == number)?;
+        let next = if index < SLOTS_OF_USER { firsts.get(SLOTS_OF_USER).copied() } else { None };
 
-        firsts.remove(place);
+        firsts.remove(index);
         if firsts.is_empty() {
             self.firsts.remove(user);
         }

@@ -26,7 +26,7 @@ impl Person<'_> {
         App::find(self.api, ReadApps::WithCommand(name)).await?.pop().ok_or_else(unknown)
     }
 
-    /// Unlike in messages, a mention also has the handle.
+    /// Unlike in messages, a mention also has the username.
     async fn markup(&self, text: &str) -> Result<String, SlackError> {
         let parts = parse(text);
         let mut referred = Referred::default();

@@ -108,13 +108,13 @@ impl<'a> Control<'a> {
         let is_channel = slack::channel_of(text).is_some();
         match self.kind().trim_start_matches("multi_") {
             "number_input" => self.check_number(text),
-            "email_text_input" => require(names::email(text).is_ok(), "Enter an e-mail address."),
+            "email_text_input" => require(names::email(text).is_ok(), "Enter an email address."),
             "url_text_input" => {
                 let is_web = url::Url::parse(text).is_ok_and(|url| matches!(url.scheme(), "http" | "https"));
-                // The parser mends an address without slashes or with line breaks. The app gets the text as it is.
+                // The parser repairs a URL without slashes or with line breaks. The app gets the text as it is.
                 let is_plain = text.split_once(':').is_some_and(|(_, rest)| rest.starts_with("//"))
                     && !text.contains(char::is_control);
-                require(is_web && is_plain, "Enter an address that begins with https:// or http://.")
+                require(is_web && is_plain, "Enter a URL that begins with https:// or http://.")
             }
             "users_select" => require(is_user, "Choose a person."),
             "channels_select" => require(is_channel, "Choose a channel."),

@@ -37,6 +37,19 @@ parameters! {
     pub(super) struct ListCommands {}
 
     /// Sends a command, a click, a shortcut or a view to its app, and waits up to 3 s. A repeated request acts again.
+    ///
+    /// `command` takes `channel`, `text` and `thread`. `action` takes `message` or `seal`, and `action` and `values`.
+    /// `options` takes `message` or `seal`, and `action` with the typed `value`. Send a chosen option back unchanged.
+    /// `shortcut` takes `app`, `callback_id` and `message`. `submit` takes `seal` and `values`. `close` takes `seal`
+    /// and `all`. A `seal` is valid for 24 hours.
+    ///
+    /// `submit` returns `errors`, or the `view_action` `close`, `clear`, `update` or `push` (the last two with a signal
+    /// in `view`). Without either, the view stays open.
+    ///
+    /// The client's stream gets four signals. `ephemeral` has `id`, `channel`, `thread`, `user`, `text`, `extras` and
+    /// `seal`, and replaces the message with that id. `ephemeral_deleted` has `id`. `view` has `action` (`open`, `push`
+    /// or `update`), `app`, `view`, `seal` and `version`. Ignore a lower version than the one that you show. The fourth
+    /// signal is `apps_changed`.
     pub(super) struct Interact {}
 }
 
@@ -192,13 +205,13 @@ fn list_of(value: &Value) -> &[Value] {
 fn outdated() -> ApiError {
     ApiError::Interaction(
         Code::InteractionOutdated,
-        "this has changed or ended meanwhile. Look again, or start over".to_owned(),
+        "this has changed or expired in the meantime. Look again, or start over".to_owned(),
     )
 }
 
 fn invalid_answer(app: &App, error: &SlackError) -> ApiError {
     let cause = error.detail.as_deref().unwrap_or(error.code);
-    app.error(Code::AppFailed, format!("got your request, but its answer cannot be shown: {cause}"))
+    app.error(Code::AppFailed, format!("got your request, but its response cannot be shown: {cause}"))
 }
 
 /// Signals reach all gateways, so each sender has a quota.
@@ -249,7 +262,7 @@ impl Person<'_> {
         }
     }
 
-    /// Completes and sends an interactive payload. Returns the app's answer, or null.
+    /// Completes and sends an interactive payload. Returns the app's response, or null.
     async fn ask(&self, app: &App, kind: &str, mut payload: Value) -> Result<Value, ApiError> {
         self.require_served_by(app).await?;
 

@@ -1,4 +1,4 @@
-//! `response_url`: an address with which an app answers one interaction, without a token and at any gateway.
+//! `response_url`: a URL with which an app answers one interaction, without a token and at any gateway.
 
 use super::{ephemeral, try_use};
 use crate::apps::app::{App, read_as};
@@ -74,7 +74,7 @@ impl Destination {
 }
 
 /// A flag about `Original::Answer` that all gateways share. It is stored as a use count under the grant's id plus the
-/// flag's value. The grant's id itself counts the uses of the address.
+/// flag's value. The grant's id itself counts the uses of the URL.
 #[derive(Clone, Copy)]
 enum Mark {
     Taken = 1,
@@ -95,7 +95,7 @@ pub(super) enum Original {
 pub(super) struct Grant {
     id: Serial,
     app: UserName,
-    /// Ends the address when the app gets new secrets.
+    /// Revokes the URL when the app gets new secrets.
     secret_hash: [u8; 4],
     user: UserName,
     pub(super) place: Destination,
@@ -157,7 +157,7 @@ impl Grant {
         SlackRequest { api, parameters, caller, me: self.app.clone(), key: None, host: None, budget }
     }
 
-    /// Others see the typed command only if the answer is for them, too.
+    /// Others see the typed command only if the response is for them, too.
     pub(super) async fn answer_command(
         &self,
         api: &ClientApi,
@@ -215,7 +215,7 @@ impl Grant {
 
     async fn respond(&self, request: &SlackRequest<'_>) -> Result<(), SlackError> {
         let sent = &request.parameters;
-        // After a click, replacing is the default. But an answer for one person must not land in a message for all.
+        // After a click, replacing is the default. But a response for one person must not land in a message for all.
         let replaces_by_default = match self.original {
             Original::Message(_) => sent.text("response_type") != Some("ephemeral"),
             Original::Ephemeral(_) => true,

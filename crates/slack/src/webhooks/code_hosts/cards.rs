@@ -1,6 +1,6 @@
 //! Draws an event as the fields of a message for Slack.
 //!
-//! Strangers write titles and comments. So each text is cut, mentions nobody, and hides no address.
+//! Strangers write titles and comments. So each text is cut, mentions nobody, and hides no URL.
 
 use super::event::{Act, Event, Link, Push, State, Subject, Update};
 use lockstep_parse::literal::literal;
@@ -13,7 +13,7 @@ use url::Url;
 const LINE_CHARS_MAX: usize = 200;
 const EXCERPT_CHARS_MAX: usize = 500;
 const EXCERPT_LINES_MAX: usize = 8;
-/// Links by reference can repeat a long address.
+/// Links by reference can repeat a long URL.
 const EXCERPT_BYTES_MAX: usize = 3_000;
 const URL_BYTES_MAX: usize = 1_000;
 const HASH_CHARS: usize = 7;
@@ -112,7 +112,7 @@ fn actor(event: &Event) -> String {
     if event.actor.is_empty() { "Somebody".to_owned() } else { line(&event.actor) }
 }
 
-/// An address of the web that cannot end the markup of its link.
+/// A web URL that cannot end the markup of its link.
 fn address(url: &str) -> Option<String> {
     let url = Url::parse(url).ok().filter(|url| matches!(url.scheme(), "http" | "https"))?;
     let address = escaped(url.as_str()).replace('|', "%7C").replace('`', "%60");
@@ -159,7 +159,7 @@ fn is_call(span: &Span) -> bool {
     matches!(span.kind, SpanKind::Mention | SpanKind::Group)
 }
 
-/// Makes a mention plain, and writes a link's address behind its label. `None` for other markup.
+/// Makes a mention plain, and writes a link's URL behind its label. `None` for other markup.
 fn disarmed(_source: &str, spans: &[Span]) -> Option<String> {
     let label = String::from_iter(spans.iter().map(|span| span.text.as_str()));
     let plain = literal(&label);

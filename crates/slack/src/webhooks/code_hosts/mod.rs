@@ -2,6 +2,14 @@
 //!
 //! `signatures` checks the sender. `github` and `gitlab` read a body into an `event`, and `cards` draws it.
 //! The log decides about redeliveries, and about the one card of a pull request (`lockstep_chat::code_hosts`).
+//!
+//! The host's time, to the second, decides a card's state, so a late event does not turn it back. A missing or expired
+//! card is posted again, but a deleted one stays deleted and gets no replies. Each webhook has its own cards.
+//! Descriptions and comments are cut to 500 characters and eight lines, without HTML comments. A GitHub review with
+//! neither a verdict nor a text posts nothing.
+//!
+//! An equal body counts as a redelivery, so a recorded request cannot be replayed. For GitLab, the delivery's id
+//! decides if there is one. An event of more than 1 MiB gets 400.
 
 mod cards;
 mod event;

@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 use utoipa::ToSchema;
 
 parameters! {
-    /// Begins to add a passkey. It needs a browser's session, and stores nothing.
+    /// Begins to add a passkey. It needs a browser session, and stores nothing.
     pub(in crate::v1::sign_in) struct Begin {}
 
     /// Adds the passkey that the browser has created.

@@ -26,9 +26,10 @@ parameters! {
         id: PasskeyId,
     }
 
-    /// Removes all passkeys of a user, and ends the user's sessions and the devices that alerts ring.
+    /// Removes all passkeys of a user. This also revokes the user's sessions, and removes the devices that ring for
+    /// alerts.
     pub(in crate::v1::sign_in) struct Reset {
-        /// The user's handle.
+        /// The username.
         handle: UserName,
     }
 }
@@ -59,7 +60,7 @@ impl From<&Passkey> for PasskeyJson {
 #[derive(Serialize, ToSchema)]
 pub(in crate::v1::sign_in) struct PasskeyList {
     passkeys: Vec<PasskeyJson>,
-    /// `always`, `in_outage` of the provider, or `never`.
+    /// When the passkeys work: `always`, `in_outage` (while the identity provider is down) or `never`.
     works: &'static str,
 }
 

@@ -1,4 +1,4 @@
-//! The two steps of a sign-in with a passkey. The authenticator names the account, so nobody types a handle.
+//! The two steps of a sign-in with a passkey. The authenticator names the account, so nobody types a username.
 
 use super::{PasskeyChallenge, begin, decode, host, resume, user_handle};
 use crate::v1::session::{self, SignedIn};
@@ -18,7 +18,7 @@ parameters! {
     /// Begins a sign-in with a passkey. It stores nothing.
     pub(in crate::v1::sign_in) struct Begin {}
 
-    /// Signs a browser in with a passkey. The answer sets a cookie.
+    /// Signs a browser in with a passkey. The response sets a cookie.
     pub(in crate::v1::sign_in) struct Finish {}
 }
 
@@ -35,7 +35,7 @@ impl Endpoint for Begin {
     }
 }
 
-/// The answer of `navigator.credentials.get`, in base64url.
+/// The response of `navigator.credentials.get`, in base64url.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(in crate::v1::sign_in) struct PasskeyProof {

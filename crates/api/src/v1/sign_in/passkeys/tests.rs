@@ -1,4 +1,4 @@
-//! Tests of the checks of a browser's answer.
+//! Tests of the checks of a browser's response.
 
 use super::webauthn::Ceremony;
 use super::{Challenge, decode, host};

@@ -1,4 +1,4 @@
-//! Checks the answers of a browser, by sections 7.1 and 7.2 of Web Authentication, level 3.
+//! Checks the responses of a browser, by sections 7.1 and 7.2 of Web Authentication, level 3.
 //!
 //! The team accepts any make of authenticator, so attestations and extensions are ignored. The log checks the counter.
 //!
@@ -139,7 +139,7 @@ fn is_signed(key: &CredentialKey, message: &[u8], signature: &[u8]) -> bool {
     verdict.is_ok()
 }
 
-/// The values that a browser's answer must have.
+/// The values that a browser's response must have.
 pub(super) struct Ceremony {
     pub(super) host: String,
     pub(super) origins: Vec<String>,

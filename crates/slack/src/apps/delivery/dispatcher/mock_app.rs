@@ -14,7 +14,7 @@ const TIMEOUT: Duration = Duration::from_secs(10);
 const TRANSIT: Duration = Duration::from_millis(2);
 const RUN_MAX: Duration = Duration::from_secs(3 * 24 * 3_600);
 
-/// An answer with this status, or a lost connection, after this much work.
+/// A response with this status, or a lost connection, after this much work.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Work(pub Option<u16>, pub Duration);
 
