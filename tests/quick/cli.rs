@@ -213,10 +213,10 @@ fn output_that_cannot_be_written_is_one_error() {
 fn a_wrong_gateway_is_refused_with_the_part_that_is_wrong() {
     let output = lockstep(&["status", "--gateway", "127.0.0.1:99999"]).output().expect("it ends");
     assert_eq!(output.status.code(), Some(2));
-    assert!(said(&output).contains("99999 is no port"), "{}", said(&output));
+    assert!(said(&output).contains("99999 is not a valid port"), "{}", said(&output));
     let output = lockstep(&["status"]).env("LOCKSTEP_GATEWAY", "127.0.0.1:99999").output().expect("it ends");
     assert_eq!(output.status.code(), Some(2), "not serving, and not only degraded");
-    assert!(said(&output).contains("99999 is no port"), "{}", said(&output));
+    assert!(said(&output).contains("99999 is not a valid port"), "{}", said(&output));
 }
 
 #[test]

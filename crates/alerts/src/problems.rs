@@ -58,13 +58,13 @@ fn of_team(view: &TeamView, now: Timestamp) -> Vec<Problem> {
     }
 
     if let Some(names) = names(view, &|person| person.can_ring && !person.devices.iter().any(|device| device.counts)) {
-        let remedy = "Ask them to add one under Settings, How you are rung, and to answer a test alert on it";
+        let remedy = "Ask them to add one under Settings, Alert devices, and to answer a test alert on it";
         add("no_device", &format!("has people without a device: {names}"), remedy);
     }
 
     let is_unsound = |device: &DeviceHealth| device.has_trouble || (device.counts && is_silent(device.heard_at, now));
     if let Some(names) = names(view, &|person| person.can_ring && person.devices.iter().any(is_unsound)) {
-        let remedy = "Ask them to test or remove it under Settings, How you are rung";
+        let remedy = "Ask them to test or remove it under Settings, Alert devices";
         add("silent", &format!("has people with a device that fails or no longer listens: {names}"), remedy);
     }
 

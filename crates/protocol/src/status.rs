@@ -87,7 +87,7 @@ pub struct SyncStatus {
     pub index: Index,
 }
 
-/// What a node waits for. `Display` completes the sentence "The node waits for ...".
+/// The reason why a node waits. `Display` completes the sentence "The node waits for ...".
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "String", into = "String")]
 pub enum Wait {

@@ -25,7 +25,7 @@ use lockstep_gateway::json::instant;
 use lockstep_protocol::change::{Cause, Reason};
 use lockstep_protocol::ids::{Address, ClusterId, Incarnation, NodeId, Peer, Timestamp, ViewNumber, Voter, WriteId};
 use lockstep_protocol::machine::Limits;
-use lockstep_protocol::storage::kv::{Kv, TableError};
+use lockstep_protocol::storage::kv::Kv;
 use lockstep_protocol::storage::{PaxosState, Recovered, Storage, StorageError, StorageEvent, StorageRequest, owner};
 use lockstep_protocol::view::{Seat, View};
 use lockstep_setup::folder::Folder;

@@ -17,7 +17,7 @@ pub use source::{Put, Source, StoreCopied};
 
 use super::repository::{self, Opening};
 use crate::backup::{BackupError, Summary, Writer, folder_of, open, read_from};
-use crate::cli::common::interruption::{INTERRUPTED, on_interruption};
+use crate::cli::common::interruption::on_interruption;
 use crate::cli::common::progress::{Counted, Phase};
 use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::{moment, print};
@@ -266,7 +266,7 @@ pub fn describe(Summary { head, end }: &Summary) -> String {
         None => "everything".to_owned(),
     };
     let content = end.content.map_or_else(String::new, |content| format!("; content {content}"));
-    format!("{what} up to entry {}, as of {} UTC{content}", end.index, moment(&instant(head.made_at)))
+    format!("{what} up to entry {}, as of {} UTC{content}", end.index, moment(instant(head.made_at)))
 }
 
 fn summary_json(Summary { head, end }: &Summary) -> Value {

@@ -14,7 +14,7 @@ use super::backup::{LAST_RESORT, Put, Source, StoreCopied};
 use super::restore::Installer;
 use crate::backup::folder_of;
 use crate::cli::accounts::private_channels::{self, Candidate};
-use crate::cli::common::interruption::{INTERRUPTED, on_interruption};
+use crate::cli::common::interruption::on_interruption;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::progress::Phase;
 use crate::cli::common::settings_file::SettingsFile;

@@ -63,8 +63,8 @@ fn a_chain_of_backups_is_checked_and_restored_as_a_whole_with_a_warning() {
     let restored = site.run(&["restore", "a", "b", "c", "--config", "new/node-1/lockstep.toml", "--yes"]);
     restored.is(0, &["has everything up to entry", "there are no newer data", "Repeat the removals"]);
 
-    site.run(&["backup", "check", "b"]).is(0, &["b is whole: the changes after"]);
-    site.run(&["backup", "check", "a", "b", "c"]).is(0, &["3 backups are whole", "everything up to entry"]);
+    site.run(&["backup", "check", "b"]).is(0, &["b is intact: the changes after"]);
+    site.run(&["backup", "check", "a", "b", "c"]).is(0, &["3 backups are intact", "everything up to entry"]);
     site.run(&["backup", "check", "a", "c"]).is(1, &["c goes on after entry"]);
 }
 
@@ -142,7 +142,7 @@ fn a_bare_name_means_the_public_channel_and_a_title_of_several_is_refused() {
     site.operate(&["webhook", "create", "#board"]).is(1, &["there is no channel #board"]);
 
     as_ada(&["channels", "--create", "board"]);
-    export("f", "board").is(1, &["fits a public and a private channel", "'#board'"]);
+    export("f", "board").is(1, &["matches both a public and a private channel", "'#board'"]);
 }
 
 /// The signal can arrive at any step, so the test tries many moments.

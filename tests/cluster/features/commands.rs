@@ -16,7 +16,7 @@ fn an_operator_finds_people_and_channels_by_the_names_that_people_use() {
     says(&["user", "reset", "Bob"], true, "bob sets a password");
     says(&["user", "add", "cleo", "--display-name", "Cléo"], true, "cleo sets a password");
     says(&["user", "list"], true, "cleo  Cléo");
-    says(&["user", "add", "operator"], false, "choose another handle");
+    says(&["user", "add", "operator"], false, "choose another username");
     let opened = send(&cluster, &tokens["member"], ("POST", "/v1/conversations"), json!({ "title": "Contracts" }));
     let name = opened.json["channel"]["name"].as_str().expect("a name");
     says(&["webhook", "create", "contracts", "--user", "bob"], false, &format!("name it as {name}"));

@@ -123,7 +123,7 @@ fn each_other_step_that_cannot_be_undone_names_its_loss_and_changes_nothing_with
         ("user erase bob", "erases bob from 1 message."),
         ("erase --delete-earlier-backups", "nightly backups of this cluster for good: 1 backup at"),
         ("group remove team", "its list of 1 member"),
-        ("set scim", "this ends the token"),
+        ("set scim", "this revokes the token"),
         ("set backups vault --months 0", "deletes the older backups"),
         ("app remove deploy", "the secrets of deploy"),
         ("remove 1", "still runs"),

@@ -40,7 +40,7 @@ fn a_folder_or_a_zip_is_added_at_once_and_each_refused_file_is_named() {
         "0 added, 2 there already, 4 refused",
     ];
     operate(&cluster, "emoji add set.zip").is(1, &reasons);
-    operate(&cluster, "emoji add set/notes.txt").is(1, &["no picture, no folder"]);
+    operate(&cluster, "emoji add set/notes.txt").is(1, &["not a picture, a folder"]);
     operate(&cluster, "emoji alias :polly: party_parrot").is(0, &["added"]);
 
     let bob = Person(&cluster, &tokens["member"]);

@@ -291,7 +291,7 @@ fn moves_a_backup_of_a_busy_cluster_founds_a_new_one() {
             Command::new(BINARY).arg("restore").args(files).args(["--config", &config]).output().expect("it runs");
         (output.status.success(), String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned())
     };
-    assert!(restore(&[&changes]).1.contains("name the whole backup before it first"));
+    assert!(restore(&[&changes]).1.contains("name the full backup before it first"));
     let (is_done, said) = restore(&[&whole]);
     assert!(is_done && said.contains(made["content"].as_str().expect("a digest")), "{said}");
     cluster.node(1).start();

@@ -204,7 +204,7 @@ fn a_restore_without_newer_data_sends_no_overdue_message_and_is_a_risk() {
 fn a_reset_says_what_stays_tells_the_owner_and_can_throw_a_thief_out() {
     let (cluster, tokens) = closed(SMALL);
     set_password(&cluster, "bob", "a stolen password");
-    operate(&cluster, "user reset bob").is(0, &["Tokens that work afterwards, too: 3", "--stolen"]);
+    operate(&cluster, "user reset bob").is(0, &["Tokens that keep working afterwards: 3", "--stolen"]);
     let admin = Person(&cluster, &tokens["admin"]);
     use_link(&cluster, &admin.does("POST", "/v1/users/bob/link", &json!({})), "the thief's password");
 

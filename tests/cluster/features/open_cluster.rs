@@ -30,7 +30,7 @@ fn the_session_tells_of_an_exposed_cluster_until_it_is_closed() {
     assert!(is_exposed(&cluster));
 
     let closed = close_as_the_manual_says(&cluster);
-    let link = closed.is(0, &["the cluster is closed"]).split_whitespace().find(|word| word.contains("/invite#"));
+    let link = closed.is(0, &["sign-in is now required"]).split_whitespace().find(|word| word.contains("/invite#"));
     assert!(!is_exposed(&cluster));
 
     let secret = link.and_then(|link| link.rsplit('/').next()).expect("a link");

@@ -122,7 +122,7 @@ fn a_group_is_in_the_commands_the_inbox_and_slacks_methods() {
     operate(&cluster, "user change bob --admin true").is(0, &[]);
     bob.does("POST", "/v1/webhooks", &json!({ "channel": "ops" }));
     assert_eq!(admin.does("GET", "/v1/webhooks", &Value::Null)["webhooks"][0]["created_by"], "bob");
-    operate(&cluster, "user disable bob").is(0, &["is no admin any more", "bob knows a webhook of ops"]);
+    operate(&cluster, "user disable bob").is(0, &["is no longer an admin", "bob knows a webhook of ops"]);
     operate(&cluster, "user guest bob --until 2099-01-01").is(0, &["Channels: #ops", "bob knows a webhook of ops"]);
     operate(&cluster, "user guest bob --channels elsewhere").is(0, &["until 2099-01-02", "Channels: #elsewhere"]);
     operate(&cluster, "user guest bob --until never").is(0, &["without an end"]);

@@ -77,5 +77,5 @@ fn a_person_gets_only_their_own_data_and_then_none_of_it_stays() {
         operate(&cluster, "audit --all --user @bob --type user_export_started").is(0, &[]).matches("started").count(),
         1
     );
-    operate(&cluster, "audit --user nobody").is(0, &["no entry fits"]);
+    operate(&cluster, "audit --user nobody").is(0, &["no entry matches"]);
 }

@@ -153,7 +153,7 @@ fn a_failing_device_waits_alone_and_gets_only_what_is_still_new() {
     eventually("the trouble", || (job(&ada, "push")["retrying"].as_u64() >= Some(1)).then_some(()));
     let trouble = &operator(&cluster, &["status"])["jobs"][0]["trouble"];
     assert!(
-        trouble["cause"].as_str().is_some_and(|cause| cause.contains("503") || cause.contains("no answer")),
+        trouble["cause"].as_str().is_some_and(|cause| cause.contains("503") || cause.contains("no response")),
         "{trouble}"
     );
     let tested = bob.does("POST", &format!("/v1/me/devices/{}/test", ids[1]), NONE);

@@ -96,7 +96,7 @@ fn erase_names_the_backups_and_fails_for_them_only_with_strict() {
 #[test]
 fn erase_deletes_the_earlier_backups_and_names_another_series() {
     let cluster = Cluster::ready(SMALL);
-    operate(&cluster, "erase --delete-earlier-backups --yes").is(1, &["NOT DELETED", "no place for backups"]);
+    operate(&cluster, "erase --delete-earlier-backups --yes").is(1, &["NOT DELETED", "no backup location"]);
     set_backups(&cluster);
     let earlier = objects(&cluster);
     let foreign = cluster.path("vault/backups/2001-01-01T00-00-00Z_abc_1.age");
@@ -105,7 +105,7 @@ fn erase_deletes_the_earlier_backups_and_names_another_series() {
     let erased = operate(&cluster, "erase --delete-earlier-backups --yes");
     assert_eq!(erased.is(0, &["backups are deleted", "objects/abc"]).matches("NOT CLEANED").count(), 1);
     assert!(foreign.exists() && earlier.iter().all(|path| !path.exists()));
-    operate(&cluster, CHECK).is(0, &["the backup is whole", "--at 2001-01-01T00-00-00Z_abc_1"]);
+    operate(&cluster, CHECK).is(0, &["the backup is intact", "--at 2001-01-01T00-00-00Z_abc_1"]);
 }
 
 #[test]
@@ -184,7 +184,7 @@ fn the_backup_of_another_team_at_the_address_is_not_taken_unseen() {
 
     let refused = operate(&cluster, CHECK);
     let (_, name) = refused.is(1, &["The last backup that this key opens"]).rsplit_once("--at ").expect("a name");
-    operate(&cluster, &format!("{CHECK} --at {}", name.trim())).is(0, &["the backup is whole"]);
+    operate(&cluster, &format!("{CHECK} --at {}", name.trim())).is(0, &["the backup is intact"]);
 
     let restore = "restore vault --key-file other-key --dir own --replace";
     let refused = operate(&cluster, restore);
@@ -213,7 +213,7 @@ fn the_backup_after_a_failed_verification_is_whole() {
 
     operate(&cluster, "verify --all").is(1, &["backup: DAMAGED"]);
     operate(&cluster, "backup --now").is(0, &[]);
-    operate(&cluster, CHECK).is(0, &["the backup is whole"]);
+    operate(&cluster, CHECK).is(0, &["the backup is intact"]);
 }
 
 #[test]
@@ -228,7 +228,7 @@ fn each_fault_of_a_repository_is_named_and_costs_no_good_backup() {
     let other = lockstep_repository::RecoveryKey::generate().text();
     fs::write(cluster.path("other"), other).expect("written");
     operate(&cluster, "backup check vault --key-file other").is(1, &["the recovery key does not open"]);
-    operate(&cluster, "backup check vault --key-file secret").is(2, &["that is no recovery key"]);
+    operate(&cluster, "backup check vault --key-file secret").is(2, &["that is not a recovery key"]);
     operate(&cluster, &format!("{CHECK} --at 2001-01-01")).is(1, &["has no backup of that day"]);
 
     disk.fill();
@@ -239,7 +239,7 @@ fn each_fault_of_a_repository_is_named_and_costs_no_good_backup() {
     operate(&cluster, "backup --now").is(1, &["mount its disk or share"]);
     operate(&cluster, "set backups vault").is(1, &["mount its disk or share", "--new-folder"]);
     fs::rename(folder.join("away"), folder.join("lockstep-backups.txt")).expect("renamed");
-    operate(&cluster, CHECK).is(0, &["the backup is whole"]);
+    operate(&cluster, CHECK).is(0, &["the backup is intact"]);
 
     operate(&cluster, "restore vault --key-file key --dir good").is(0, &[]);
     let part = objects(&cluster).remove(0);
@@ -252,13 +252,13 @@ fn each_fault_of_a_repository_is_named_and_costs_no_good_backup() {
     operate(&cluster, "restore vault --key-file key --dir good --replace").is(1, &["of the backup is damaged"]);
     assert!(cluster.path("good/data/engine").exists(), "the server keeps its data");
     operate(&cluster, "backup --now --check-all").is(0, &[]);
-    operate(&cluster, CHECK).is(0, &["the backup is whole"]);
+    operate(&cluster, CHECK).is(0, &["the backup is intact"]);
     fs::remove_file(objects(&cluster).remove(0)).expect("removed");
     operate(&cluster, CHECK).is(1, &["of the backup is missing"]);
     operate(&cluster, &format!("{CHECK} --skip-damaged-files")).is(0, &["lacks 1 of its files"]);
     operate(&cluster, "restore vault --key-file key --dir copy --skip-damaged-files").is(0, &["is left out"]);
     operate(&cluster, "backup --now").is(0, &[]);
-    operate(&cluster, CHECK).is(0, &["the backup is whole"]);
+    operate(&cluster, CHECK).is(0, &["the backup is intact"]);
 }
 
 #[test]
@@ -296,7 +296,7 @@ fn another_gateway_finishes_the_backup_of_one_that_dies() {
     cluster.gateways[1].start();
     let made = || machines(&Person(&cluster, &tokens["admin"]))["settings"]["backups"]["made"][0]["bytes"].as_u64();
     eventually("the backup with the files", || made().filter(|bytes| *bytes > 48 * MIB as u64));
-    operate(&cluster, CHECK).is(0, &["the backup is whole"]);
+    operate(&cluster, CHECK).is(0, &["the backup is intact"]);
 }
 
 #[test]
@@ -309,7 +309,7 @@ fn the_program_age_opens_the_store_of_a_backup() {
           age -d -i identity vault/objects/*/$name
         done >store.backup";
     Ended::of(Command::new("sh").current_dir(cluster.path("")).args(["-ec", script])).is(0, &[]);
-    operate(&cluster, "backup check store.backup").is(0, &["is whole"]);
+    operate(&cluster, "backup check store.backup").is(0, &["is intact"]);
 }
 
 /// The time and the series of the only access record.

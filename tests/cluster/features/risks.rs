@@ -144,7 +144,7 @@ fn backups_only_in_files_are_a_risk_but_a_cluster_without_accounts_is_none() {
     run_job(&mut cluster);
 
     eventually("the risk", || {
-        operate(&cluster, "status").text.contains("Risk: Lockstep sends no backup to another place").then_some(())
+        operate(&cluster, "status").text.contains("Risk: Lockstep makes no off-site backups").then_some(())
     });
     assert!(!operate(&cluster, "status").text.contains("Risk: The cluster is open"));
 }

@@ -74,7 +74,7 @@ fn back_up(cluster: &Cluster) {
 
 fn repairs(mut cluster: Cluster, address: &str) {
     let (files, folder) = move_files(&mut cluster, address, &[1_100_000, 1_000]);
-    operate(&cluster, "verify --all").is(1, &["bucket: whole", "backup: NOT FULLY CHECKED"]);
+    operate(&cluster, "verify --all").is(1, &["bucket: intact", "backup: NOT FULLY CHECKED"]);
     back_up(&cluster);
     let uploader = Uploader::of(&cluster);
     let late = uploader.post(1_000);
@@ -90,7 +90,7 @@ fn repairs(mut cluster: Cluster, address: &str) {
     operate(&cluster, "repair --key-file key").is(1, &["Repaired files: 2", &late.id]);
     uploader.downloads(&files);
     uploader.delete(&late.message);
-    operate(&cluster, "verify --all --key-file key").is(0, &["was decrypted", "Your data is whole"]);
+    operate(&cluster, "verify --all --key-file key").is(0, &["was decrypted", "Your data is intact"]);
 
     let age = |backups: &mut Backups| backups.catalog.backups.iter_mut().for_each(|made| made.at_s = 0);
     as_operator(&cluster, async |service| service.change_metadata(age).await);
@@ -119,7 +119,7 @@ fn replaces(mut cluster: Cluster, address: &str) {
     assert_eq!(new.get(&objects[1]), b"other bytes");
 
     let replace = format!("{} --replace", set_bucket(&new.address));
-    operate(&cluster, &replace).is(1, &[&format!("gives these files: {}.", files[2].id)]);
+    operate(&cluster, &replace).is(1, &[&format!("has these files: {}.", files[2].id)]);
     operate(&cluster, "set").is(0, &[&old.address]);
     operate(&cluster, &format!("{replace} --key-file key")).is(0, &["now the team's bucket"]);
     uploader.downloads(&files[..3]);
@@ -128,7 +128,7 @@ fn replaces(mut cluster: Cluster, address: &str) {
     let former = format!("{}/{}", old.address, old.name);
     assert!(!operate(&cluster, "erase").is(0, &[&former]).contains(&new.address));
     operate(&cluster, &format!("set bucket --forget {former}")).is(0, &[]);
-    operate(&cluster, &format!("set bucket --forget {former}")).is(1, &["no former folder"]);
+    operate(&cluster, &format!("set bucket --forget {former}")).is(1, &["not a former folder"]);
 }
 
 #[test]

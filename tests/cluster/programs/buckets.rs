@@ -27,7 +27,8 @@ fn takes_backups(cluster: &Cluster, bucket: &Bucket) {
     fs::write(cluster.path("key"), printed.is(0, &["complete and checked"])).expect("written");
     operate(cluster, "backup --now").is(0, &["complete and checked"]);
     assert!(!operate(cluster, "set --json").is(0, &[&bucket.address]).contains(SECRET));
-    operate(cluster, &format!("backup check {} --key-file key", with(READER, "right"))).is(0, &["the backup is whole"]);
+    operate(cluster, &format!("backup check {} --key-file key", with(READER, "right")))
+        .is(0, &["the backup is intact"]);
     operate(cluster, &format!("restore {} --key-file key --rehearsal --dir copy", with(READER, "right"))).is(0, &[]);
     assert_ne!(found(&cluster.path("copy"), &[&file.content]), "");
     assert_eq!(found(&bucket.path(""), &[&mark, &file.content]), "");
@@ -51,7 +52,7 @@ fn garage_takes_backups_and_its_refusals_are_explained() {
     Uploader::of(&cluster).post(1_000);
     bucket.start();
     operate(&cluster, &format!("backup check {} {flags} --key-file key", bucket.address))
-        .is(0, &["the backup is whole"]);
+        .is(0, &["the backup is intact"]);
 }
 
 #[test]

@@ -167,7 +167,7 @@ fn a_mail_to_the_admins_waits_for_the_server_and_outlasts_a_restart() {
 
     mailpit.set_busy(true);
     operate(&cluster, "set ping --off").is(0, &[]);
-    let failures = || cluster.gateways[0].lines().matches("a mail to the admins has failed").count();
+    let failures = || cluster.gateways[0].lines().matches("an email to the admins has failed").count();
     eventually("the second try", || (failures() >= 2).then_some(()));
 
     cluster.gateways[0].stop();

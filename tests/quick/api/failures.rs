@@ -23,7 +23,7 @@ fn ada() -> UserName {
 #[actix_rt::test]
 async fn adding_another_user_to_a_public_channel_explains_the_rule() {
     let server = Server::start();
-    for (channel, detail) in [("general", "only a member adds others"), (PRIVATE, "there is no user ada")] {
+    for (channel, detail) in [("general", "only members can add people"), (PRIVATE, "there is no user ada")] {
         server.will_answer(Answer::Failed(OperationError::Refused(Refusal::UserNotFound(ada()))));
         let path = format!("/v1/channels/{channel}/members");
         let reply = server.send("POST", &path, &[JSON], br#"{"handle": "ada"}"#).await;

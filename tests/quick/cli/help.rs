@@ -63,7 +63,7 @@ fn help_fits_a_narrow_terminal() {
         assert!(widest(&text) <= columns && text.contains("Watch a cluster:"), "{columns} columns:\n{text}");
     }
     let text = printed(&["help", "demo"], 30);
-    assert!(text.contains("   --data-nodes <DATA_NODES>\n     How many data nodes\n"), "{text}");
+    assert!(text.contains("   --data-nodes <DATA_NODES>\n     The number of data nodes\n"), "{text}");
     assert!(widest(&printed(&["help", "demo"], 200)) > 60);
 }
 

@@ -66,5 +66,5 @@ fn a_gateway_that_shows_the_certificate_of_an_authority_is_explained() {
     let (address, certificate, _) = serve(IsCa::Ca(BasicConstraints::Unconstrained));
     let mut command = lockstep(&["channels", "--gateway", &format!("https://localhost:{}", address.port())]);
     let error = said(&command.env("SSL_CERT_FILE", certificate.path()).output().expect("it ends"));
-    assert!(error.contains("that of an authority") && error.contains("CA:FALSE"), "{error}");
+    assert!(error.contains("that of a certificate authority") && error.contains("CA:FALSE"), "{error}");
 }

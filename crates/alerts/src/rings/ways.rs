@@ -197,7 +197,7 @@ impl<'a> Ways<'a> {
         let Some((mailer, to)) = mailer.zip(situation.email.as_ref()) else { return Ok(()) };
 
         let url = &api.url;
-        let settings = (language.text("How you are rung", &[]), format!("{url}/settings/rings"));
+        let settings = (language.text("Alert devices", &[]), format!("{url}/settings/rings"));
         let label = words.button().label.clone();
         let parts = [
             Part::Message { author: words.title.clone(), text: words.text, link: format!("{url}{}", words.path) },

@@ -18,7 +18,8 @@ use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::http::byte_range;
 use lockstep_gateway::service::files::StoredFile;
 use lockstep_net::acceptor;
-use lockstep_parse::file_type::{IMAGES, served_type, served_types};
+use lockstep_parse::encodings::{self, Encoding, UTF_8};
+use lockstep_parse::file_type::{BYTES, IMAGES, served_type, served_types};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use std::io;
 use std::ops::Range;
@@ -139,12 +140,28 @@ pub(super) async fn content(
     let range = byte_range::requested(request, info.bytes, &tag)?;
     let mut response = head(request, range.as_ref().map_or(StatusCode::OK, |_| StatusCode::PARTIAL_CONTENT), tag, info);
     response.insert_header((ACCEPT_RANGES, "bytes"));
+    let file = context.api.service.file(context.caller.if_authenticated()?, id);
     if let Some(Range { start, end }) = &range {
         response.insert_header((CONTENT_RANGE, format!("bytes {start}-{}/{}", end - 1, info.bytes)));
+        if served_type(info.kind.as_str()) == BYTES
+            && let Some(encoding) = encoding_of_text(&file.read_at(0).await?)
+        {
+            response.insert_header((CONTENT_TYPE, format!("{BYTES}; charset={}", encoding.name())));
+        }
     }
+
     let range = range.unwrap_or(0..info.bytes);
-    let parts = parts(context.api.service.file(context.caller.if_authenticated()?, id), range.clone()).await?;
+    let parts = parts(file, range.clone()).await?;
     Ok(response.body(acceptor::keep_alive(SizedStream::new(range.len() as u64, Box::pin(parts)))))
+}
+
+/// The encoding of a text file that begins with these bytes, unless it is UTF-8. The web app's viewer asks for ranges, and
+/// cannot tell the encoding from the end of a file.
+fn encoding_of_text(beginning: &[u8]) -> Option<&'static Encoding> {
+    let marked = Encoding::for_bom(beginning).map(|(encoding, _)| encoding);
+    marked
+        .or_else(|| (!beginning.contains(&0)).then(|| encodings::guess(beginning)))
+        .filter(|encoding| *encoding != UTF_8)
 }
 
 /// Proxies that compress a response make its tag weak, so a weak tag counts, too.

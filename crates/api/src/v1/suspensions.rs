@@ -29,11 +29,11 @@ parameters! {
 
 #[derive(Serialize, ToSchema)]
 #[schema(as = SuspensionReason)]
-struct ReasonJson {
+pub struct ReasonJson {
     /// `directory`, `unconfirmed` or `theft` for an account, and `maker` or `theft` for a token.
-    kind: &'static str,
+    pub kind: &'static str,
     /// The stolen account, or the suspended or removed person who has made the token.
-    user: Option<String>,
+    pub user: Option<String>,
 }
 
 impl From<&SuspensionReason> for ReasonJson {
@@ -49,11 +49,11 @@ impl From<&SuspensionReason> for ReasonJson {
 /// A person as the directory or the provider of single sign-on names them.
 #[derive(Serialize, ToSchema)]
 #[schema(as = WaitingPerson)]
-struct WaitingJson {
+pub struct WaitingJson {
     /// `scim`, `ldap` or `sso`.
-    source: &'static str,
-    name: Option<String>,
-    email: Option<String>,
+    pub source: &'static str,
+    pub name: Option<String>,
+    pub email: Option<String>,
 }
 
 impl From<&WaitingPerson> for WaitingJson {
@@ -65,19 +65,19 @@ impl From<&WaitingPerson> for WaitingJson {
 
 #[derive(Serialize, ToSchema)]
 #[schema(as = SuspendedAccount)]
-struct AccountJson {
-    handle: String,
+pub struct AccountJson {
+    pub handle: String,
     /// The name that the account had when it was closed.
-    display_name: Option<String>,
-    admin: bool,
-    app: bool,
+    pub display_name: Option<String>,
+    pub admin: bool,
+    pub app: bool,
     /// Empty for a removed or unused account for which somebody waits.
-    reasons: Vec<ReasonJson>,
+    pub reasons: Vec<ReasonJson>,
     /// Then the person is removed, and loses the role, the credentials and the devices.
-    until: Option<Instant>,
+    pub until: Option<Instant>,
     /// Whether the company's directory lists the person as inactive. Nobody can resume such an account.
-    inactive: bool,
-    waiting: Option<WaitingJson>,
+    pub inactive: bool,
+    pub waiting: Option<WaitingJson>,
 }
 
 impl From<&SuspendedAccount> for AccountJson {

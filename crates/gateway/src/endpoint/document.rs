@@ -82,8 +82,11 @@ fn method(method: &Method) -> HttpMethod {
 }
 
 fn operation(spec: &Spec, endpoint: &Erased, schemas: &mut Schemas) -> Operation {
-    let doc = endpoint.doc.trim();
-    let (summary, description) = doc.split_once(". ").unwrap_or((doc.trim_end_matches('.'), ""));
+    // Each line of a doc comment begins with a space. Only an empty line, which ends a paragraph, does not.
+    let doc = endpoint.doc.replace("\n\n ", "\n\n").replace("\n ", " ");
+    let end = [". ", ".\n"].iter().filter_map(|end| doc.find(end)).min().unwrap_or(doc.len());
+    let (summary, description) = doc.split_at(end);
+    let (summary, description) = (summary.trim(), description.trim_start_matches('.').trim());
     let extensions = ExtensionsBuilder::new()
         .add("x-rights", rights_name(spec.rights))
         .add("x-socket", !endpoint.needs_http)

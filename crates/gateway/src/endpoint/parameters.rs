@@ -21,7 +21,7 @@ macro_rules! endpoint_parameters {
         $visibility struct $name { $($(#[doc = $field_doc])* $field: $type),* }
 
         impl $crate::endpoint::parameters::Parameters for $name {
-            const DOC: &'static str = concat!($($doc),+);
+            const DOC: &'static str = concat!($($doc, "\n"),+);
             const MODULE: &'static str = module_path!();
 
             fn parse(_sent: &$crate::endpoint::parameters::Sent<'_>) -> Result<Self, $crate::error::ApiError> {

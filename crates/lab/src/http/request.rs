@@ -47,27 +47,12 @@ impl Encoder {
 
     /// A write with a JSON document, which is given in parts.
     pub fn json(&mut self, method: &str, gateway: &Gateway, path: Arguments<'_>, key: &str, parts: &[&[u8]]) -> &[u8] {
-        self.body(method, gateway, path, key, "application/json", parts)
-    }
-
-    /// A write with a file.
-    pub fn file(&mut self, method: &str, gateway: &Gateway, path: Arguments<'_>, key: &str, content: &[u8]) -> &[u8] {
-        self.body(method, gateway, path, key, "application/octet-stream", &[content])
-    }
-
-    fn body(
-        &mut self,
-        method: &str,
-        gateway: &Gateway,
-        path: Arguments<'_>,
-        key: &str,
-        kind: &str,
-        parts: &[&[u8]],
-    ) -> &[u8] {
         self.begin(method, gateway, path);
         let length: usize = parts.iter().map(|part| part.len()).sum();
-        let _ =
-            write!(self.bytes, "Idempotency-Key: {key}\r\nContent-Type: {kind}\r\nContent-Length: {length}\r\n\r\n");
+        let _ = write!(
+            self.bytes,
+            "Idempotency-Key: {key}\r\nContent-Type: application/json\r\nContent-Length: {length}\r\n\r\n"
+        );
         parts.iter().for_each(|part| self.bytes.extend_from_slice(part));
         &self.bytes
     }

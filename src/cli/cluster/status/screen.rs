@@ -103,7 +103,7 @@ fn notes(state: &State<'_>) -> Vec<String> {
     lines
 }
 
-/// What the cluster needs in order to serve, or else the failures that it survives.
+/// The failures that the cluster survives, or else the reason why it does not serve.
 fn outlook(cluster: &ClusterJson<'_>) -> Option<String> {
     if !has_started(cluster) {
         let next = if has_responding_node(cluster) {

@@ -19,7 +19,7 @@ pub(super) async fn offer_to_delete(config: &Path, confirmation: &Confirmation) 
     let mut folders = old_data::list(&Settings::load_any(config)?.0.node.data_dir);
     folders.retain(|old| old.kind == OldKind::Replaced);
     let effect = |OldData { path, since, .. }: &OldData| {
-        format!("this deletes {path}, which has all data from before the restore of {} UTC", moment(&instant(*since)))
+        format!("this deletes {path}, which has all data from before the restore of {} UTC", moment(instant(*since)))
     };
     if !confirmation.offer(&Vec::from_iter(folders.iter().map(effect))).await {
         return Ok(Vec::new());

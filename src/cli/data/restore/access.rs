@@ -112,7 +112,7 @@ impl Access {
     }
 
     fn until(&self) -> String {
-        format!("{} UTC", moment(&instant(self.known_until)))
+        format!("{} UTC", moment(instant(self.known_until)))
     }
 
     pub fn report(&self) -> Vec<String> {

@@ -51,7 +51,7 @@ fn a_listed_website_does_not_act_as_the_browsers_user() {
 #[test]
 fn an_open_cluster_answers_browsers_only_under_its_own_names() {
     let mut cluster = Cluster::ready(SMALL);
-    let warning = "the cluster is open";
+    let warning = "sign-in is not required";
     assert!(!cluster.gateways[0].lines().contains(warning), "only this machine reaches the gateway");
     restart_with(&mut cluster, 0, &[("url", "http://chat.example.com")]);
     let (read, other) = ("GET /v1/channels", "other.example:8080");

@@ -38,8 +38,8 @@ fn an_obvious_password_is_refused() {
         ("1234567890", "most common"),
         ("Password123", "most common"),
         ("xkcdxkcdxkcd", "repeats"),
-        ("Margarethe", "your handle"),
-        ("margarethe2026!", "your handle"),
+        ("Margarethe", "your username"),
+        ("margarethe2026!", "your username"),
         ("Lockstep123", "lockstep"),
         ("short", "10 to 200"),
     ] {

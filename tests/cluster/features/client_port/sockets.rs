@@ -220,7 +220,7 @@ fn calls_about_accounts_work_on_a_socket_and_have_receipts() {
             "{path}"
         );
     }
-    assert_eq!(ask("DELETE", "/v1/session", Value::Null)["body"]["detail"], "this call works over HTTP only");
+    assert_eq!(ask("DELETE", "/v1/session", Value::Null)["body"]["detail"], "this endpoint works over HTTP only");
 }
 
 #[test]

@@ -142,7 +142,7 @@ fn a_running_machine_is_locked_out_while_people_post() {
         [false, true]
     );
 
-    machines.site.run(&["join", &old_code, "--dir", "late"]).is(1, &["before the removal of a machine"]);
+    machines.site.run(&["join", &old_code, "--dir", "late"]).is(1, &["before a machine was removed"]);
     machines.join(4);
     machines.wait_for_status(4, 0, &["healthy"]);
 }

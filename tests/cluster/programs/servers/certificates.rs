@@ -39,7 +39,7 @@ fn each_failed_order_names_its_remedy_and_restarts_make_four_orders_an_hour() {
         };
         assert!(fails(&ORDERING.replace("chat.", "blocked."), "refuses the order; use another host name"));
         let (closed, elsewhere) =
-            (("10.0.0.2", "cannot reach port 80; open it"), ("10.0.0.100", "another server answered"));
+            (("10.0.0.2", "cannot reach port 80; open it"), ("10.0.0.100", "another server responded"));
         for (ip, remedy) in [closed, elsewhere, closed, elsewhere] {
             point_dns(ip);
             assert!(fails(ORDERING, remedy));
@@ -88,7 +88,7 @@ fn any_gateway_answers_the_challenge_and_the_certificate_outlasts_a_failed_order
         first.stop();
 
         let first = Server::ready(1, "serve chat.example.com --acme-directory https://10.0.0.100:15000/roots/0");
-        first.says("is no ACME directory");
+        first.says("is not an ACME directory");
         first.stop();
         let _first = Server::ready(1, "serve");
         assert_eq!((issued().len(), issued()[0]), (2, eventually("the old certificate", || shown(1))));
@@ -137,7 +137,7 @@ fn the_old_name_outlasts_a_typo_and_then_sends_only_browsers_to_the_new_one() {
         mistyped.stop();
 
         let renamed = Server::ready(1, "serve new.example.com");
-        renamed.says("redirect address https://new.example.com/sso");
+        renamed.says("redirect URL https://new.example.com/sso");
         assert!(until(&page, "location: https://new.example.com/c/general?a=1").contains("HTTP/1.1 307"));
         run(&page.replace("chat.", "new.")).is(0, &["HTTP/1.1 200"]);
         let token = run("on 1 lockstep token create admin test 2>/dev/null");

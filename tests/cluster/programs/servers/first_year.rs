@@ -37,7 +37,7 @@ fn team() -> (Vec<Server>, Mailpit) {
     run("on 1 lockstep token create ada test >token").is(0, &[]);
     let set_mail = printed(TEAM_SETUP, "lockstep set mail");
     run(&format!("echo wrong | on 2 {set_mail}")).is(1, &["the password", "Nothing was changed"]);
-    run(&format!("echo open-sesame | on 2 {set_mail}")).is(0, &["has taken a test mail for ada@example.org"]);
+    run(&format!("echo open-sesame | on 2 {set_mail}")).is(0, &["accepted a test email for ada@example.org"]);
     (servers, mailpit)
 }
 
@@ -61,7 +61,7 @@ fn is_told_once(machine: u8, words: &str) {
 fn the_admin_hears_of_a_dead_machine_of_its_return_and_of_an_outage() {
     isolated(|| {
         let (mut servers, mailpit) = team();
-        is_told_once(1, "All mail now goes through 10.0.0.100");
+        is_told_once(1, "All email now goes through 10.0.0.100");
         run("mkdir empty; python3 -m http.server --bind 10.0.0.100 --directory empty &>pings &");
         until(&format!("on 3 {}", printed(TEAM_SETUP, "lockstep set ping")), "now gets a ping each minute");
 
@@ -78,8 +78,8 @@ fn the_admin_hears_of_a_dead_machine_of_its_return_and_of_an_outage() {
         run("test $(grep -c 'GET / ' pings) -ge 2").is(0, &[]);
 
         run("ip link set cable-2 down && ip link set cable-3 down").is(0, &[]);
-        mailpit.wait_for(ADA, "Problem: The chat takes no messages");
-        run(&format!("on 1 lockstep mail test {ADA}")).is(0, &["has taken the mail"]);
+        mailpit.wait_for(ADA, "Problem: Messages cannot be sent");
+        run(&format!("on 1 lockstep mail test {ADA}")).is(0, &["accepted the email"]);
         run("ip link set cable-2 up").is(0, &[]);
         servers.remove(2).kill();
         until("on 1 lockstep status --details", "replicas 1, 2, w");

@@ -144,7 +144,7 @@ fn the_commands_miss_a_record_and_a_page_goes_on_when_its_machine_falls_silent()
         until(&curl(2, &path).replace("--cacert root.pem", ""), &texts[1]);
         println!("the message was stored {:?} after the machine fell silent", cut_at.elapsed());
         run("cp hosts /etc/hosts").is(0, &[]);
-        until("on 2 lockstep status", "chat.example.com points to 10.0.0.1, which does not answer");
+        until("on 2 lockstep status", "chat.example.com points to 10.0.0.1, which does not respond");
     });
 }
 
@@ -162,9 +162,11 @@ fn a_wrong_code_changes_nothing_and_any_machine_replaces_a_removed_one() {
         run(&format!("on 2 lockstep join {good} --dir .")).is(1, &["is not empty"]);
         run(&format!("on 1 lockstep join {good}")).is(1, &["has a server already"]);
         let second = Server::ready(2, &format!("join {good}"));
-        for (code, reason) in
-            [(&foreign[..], "of another cluster"), (&good[1..], "mistyped"), (&good, "used already, by 10.0.0.2")]
-        {
+        for (code, reason) in [
+            (&foreign[..], "belongs to another cluster"),
+            (&good[1..], "mistyped"),
+            (&good, "used already, by 10.0.0.2"),
+        ] {
             run(&format!("on 3 lockstep join {code} --dir new")).is(1, &[reason]);
             run("ls new").is(2, &[]);
         }

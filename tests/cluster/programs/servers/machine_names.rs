@@ -144,7 +144,7 @@ fn firefox_leaves_a_gateway_that_is_cut_off_from_the_cluster() {
         let cut_at = Instant::now();
         team.write();
         println!("the message was stored {:?} after the cut", cut_at.elapsed());
-        run(&curl(1, "/readyz?strict=true")).is(0, &["HTTP/1.1 503", "does not hear the primary"]);
+        run(&curl(1, "/readyz?strict=true")).is(0, &["HTTP/1.1 503", "cannot reach the primary"]);
         run(&curl(1, "/healthz")).is(0, &["HTTP/1.1 200"]);
     });
 }

@@ -80,7 +80,7 @@ fn the_manual_removes_the_one_of_two_machines_that_has_the_witness() {
         servers.remove(0).stop();
         run("for n in 1 2; do echo 10.0.0.$n chat.example.com; done >>/etc/hosts").is(0, &[]);
         let _alone = Server::ready(stays.try_into().expect("a machine"), "serve");
-        until(&format!("on {stays} lockstep status"), &format!("points to 10.0.0.{leaves}, which does not answer"));
+        until(&format!("on {stays} lockstep status"), &format!("points to 10.0.0.{leaves}, which does not respond"));
     });
 }
 

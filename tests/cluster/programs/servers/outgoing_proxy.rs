@@ -124,7 +124,7 @@ fn buckets(plain: &Url) {
     run("on 1 lockstep backup --now").is(0, &["complete and checked"]);
 
     let check = format!("on 1 lockstep backup check {plain} {access} --key-file key");
-    run(&format!("{check} --outgoing-proxy {PROXY}")).is(0, &["is whole"]);
+    run(&format!("{check} --outgoing-proxy {PROXY}")).is(0, &["is intact"]);
 }
 
 fn all_passes_through(program: &str) {

@@ -48,7 +48,7 @@ fn a_server_begins_closed_on_loopback_and_later_gets_a_proxy_or_a_certificate() 
 fn wrong_flags_write_nothing() {
     isolated(|| {
         for (flags, code, reason) in [
-            ("10.0.0.1 --acme-directory https://10.0.0.100/", 1, "no authority issues a certificate"),
+            ("10.0.0.1 --acme-directory https://10.0.0.100/", 1, "no certificate authority issues a certificate"),
             ("http://chat.example.com --proxy ::1", 2, "without http://"),
             ("chat.example.com --certificate key.pem --key key.pem", 1, "key.pem: "),
             ("--acme-directory 'https://a b'", 2, "an ACME directory"),
@@ -149,7 +149,7 @@ fn lost_data_and_failed_backups_are_named_and_a_new_cluster_spares_old_backups()
         run(r"rm /var/lib/1/founded && sed -i '/^\[backup/a keep = 1' /var/lib/1/lockstep.toml").is(0, &[]);
         let _empty = Server::ready(1, "serve");
         until("on 1 lockstep status", "Nightly backup: made by node-1");
-        run("lockstep backup check backups/*-2001-*").is(0, &["is whole"]);
+        run("lockstep backup check backups/*-2001-*").is(0, &["is intact"]);
     });
 }
 

@@ -166,7 +166,7 @@ fn oathtool_gives_the_codes_that_an_admin_requires() {
 
     browser.open(&format!("{second}/admin/people"));
     browser.click("[data-handle=ada] [aria-haspopup]");
-    browser.click(button("Reset second factor"));
+    browser.click(button("Reset two-factor authentication"));
     browser.click(button("Reset"));
     browser.fill(field("own-password", "password"), PASSWORD);
     enter_password(browser);

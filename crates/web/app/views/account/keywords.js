@@ -15,7 +15,7 @@ function save(text) {
 export function Keywords() {
   const value = session.value?.keywords?.join(", ") ?? "";
   const hint = t(
-    "Separate them with commas. Whole words count, in any case, but not in threads or muted conversations.",
+    "Separate them with commas. Whole words count, in any case, but not in muted conversations.",
   );
   return h(Setting, {
     name: "keywords",
