@@ -25,7 +25,8 @@ type Notice = Box<dyn Fn(&Error) + Send + Sync>;
 
 /// A client of one cluster.
 ///
-/// Calls can run concurrently, each on its own connection. Connections are reused.
+/// Calls can run concurrently, each on its own connection. Connections are reused, and belong to the tokio runtime
+/// that opened them, so use a client on one runtime only.
 ///
 /// - If a gateway fails, the call is retried at the next one, for up to 30 s ([`Client::with_timeout`]).
 /// - A write keeps its idempotency key through all tries. It takes effect once, or the caller gets
@@ -161,7 +162,7 @@ impl Client {
 
     async fn once<T: DeserializeOwned>(&self, gateway: &Gateway, request: Request<Full<Bytes>>) -> Result<T, Try<T>> {
         let body = self.transport.open(gateway, request).await?;
-        let unreadable = |error| Try::Unusable(format!("{gateway} did not respond like a Lockstep gateway: {error}"));
+        let unreadable = |error| Try::Garbled(format!("{gateway} did not respond like a Lockstep gateway: {error}"));
         serde_json::from_slice(&read_to_end(gateway, body).await?).map_err(unreadable)
     }
 }

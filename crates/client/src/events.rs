@@ -136,7 +136,8 @@ impl Events {
         while let Some(block) = open.take_block() {
             let (id, event) = read(&block);
             match event {
-                Some(event) if event.r#type == "stopping" => {}
+                // Such as `stopping` or `signed_out`. The stream then ends, and the next connection learns the cause.
+                Some(event) if event.id.is_empty() => {}
                 Some(event) => self.waiting.push_back(event),
                 // A position without an event. It is skipped while events wait, because the gateway repeats it.
                 None if self.waiting.is_empty() => self.source.position = id.or(self.source.position.take()),
@@ -276,6 +277,26 @@ mod tests {
             request = asked => request,
         };
         assert!(request.starts_with("GET /v1/events?after=1-2%20%26x HTTP/1.1\r\n"), "{request}");
+    }
+
+    #[tokio::test]
+    async fn a_notice_without_a_position_is_no_event_and_keeps_the_position() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        let client = Client::new(&format!("http://{}", listener.local_addr().expect("bound"))).expect("a client");
+        let mut events = client.follow(&[], Some("1-2"));
+        tokio::spawn(async move {
+            for (status, body) in [(200, "data: {\"type\":\"signed_out\"}\n\n"), (401, r#"{"code":"unauthenticated"}"#)]
+            {
+                let (mut stream, _) = listener.accept().await.expect("a connection");
+                assert_ne!(stream.read(&mut [0; 1_024]).await.expect("a request"), 0);
+                let response = format!("HTTP/1.1 {status} x\r\nConnection: close\r\n\r\n{body}");
+                stream.write_all(response.as_bytes()).await.expect("sent");
+            }
+        });
+
+        let next = events.next().await;
+        assert!(matches!(&next, Err(Error::Refused(problem)) if problem.status == 401), "{next:?}");
+        assert_eq!(events.position(), Some("1-2"));
     }
 
     #[test]

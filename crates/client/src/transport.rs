@@ -6,7 +6,7 @@ use crate::tries::Try;
 use crate::{Error, Gateway, tls};
 use bytes::Bytes;
 use http::header::{CONTENT_LENGTH, CONTENT_TYPE, RETRY_AFTER};
-use http::{HeaderMap, Request, Response};
+use http::{HeaderMap, Request, Response, Uri};
 use http_body_util::{BodyExt, Full, Limited};
 use hyper::body::Incoming;
 use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
@@ -14,9 +14,12 @@ use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::client::legacy::{self, Client};
 use hyper_util::rt::TokioExecutor;
 use std::io;
+use std::pin::Pin;
 use std::sync::{Arc, OnceLock};
+use std::task::{Context, Poll};
 use std::time::Duration;
 use tokio_rustls::rustls::{self, RootCertStore};
+use tower_service::Service;
 
 /// How long one try may take by default. It is longer than a gateway holds a request.
 pub const RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
@@ -24,7 +27,26 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// Larger than a page of 1,000 of the longest messages, fully escaped.
 const BODY_BYTES_MAX: usize = 512 << 20;
 
-type Pool = Client<HttpsConnector<HttpConnector>, Full<Bytes>>;
+type Pool = Client<Connector, Full<Bytes>>;
+
+/// Limits the name lookup and the TLS handshake, too. A frozen gateway's kernel still accepts connections.
+#[derive(Clone)]
+struct Connector(HttpsConnector<HttpConnector>);
+
+impl Service<Uri> for Connector {
+    type Response = <HttpsConnector<HttpConnector> as Service<Uri>>::Response;
+    type Error = Box<dyn std::error::Error + Send + Sync>;
+    type Future = Pin<Box<dyn Future<Output = Result<Self::Response, Self::Error>> + Send>>;
+
+    fn poll_ready(&mut self, context: &mut Context<'_>) -> Poll<Result<(), Self::Error>> {
+        self.0.poll_ready(context)
+    }
+
+    fn call(&mut self, uri: Uri) -> Self::Future {
+        let connecting = tokio::time::timeout(CONNECT_TIMEOUT, self.0.call(uri));
+        Box::pin(async move { connecting.await.map_err(|_| "no connection in time")? })
+    }
+}
 
 /// The gateways, the headers that identify the caller, and a pool of connections that all clones share.
 #[derive(Clone)]
@@ -50,10 +72,9 @@ impl Transport {
         let mut tcp = HttpConnector::new();
         tcp.enforce_http(false);
         tcp.set_nodelay(true);
-        tcp.set_connect_timeout(Some(CONNECT_TIMEOUT));
         let connector =
             HttpsConnectorBuilder::new().with_tls_config(config?).https_or_http().enable_http1().wrap_connector(tcp);
-        Ok(Client::builder(TokioExecutor::new()).http1_title_case_headers(true).build(connector))
+        Ok(Client::builder(TokioExecutor::new()).http1_title_case_headers(true).build(Connector(connector)))
     }
 
     pub fn request<T>(
@@ -115,7 +136,7 @@ fn failed<T>(gateway: &Gateway, error: &legacy::Error) -> Try<T> {
     }
 
     if cause.downcast_ref().is_some_and(hyper::Error::is_parse) {
-        Try::Unusable(format!("{gateway}: the response is not HTTP: {cause}"))
+        Try::Garbled(format!("{gateway}: the response is not HTTP: {cause}"))
     } else {
         Try::unanswered(gateway, "connection lost")
     }

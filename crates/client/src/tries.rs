@@ -22,6 +22,8 @@ pub enum Try<T> {
     Failed(Problem),
     /// This gateway can never answer.
     Unusable(String),
+    /// Like `Unusable`, but the request was sent, so a write may have taken effect.
+    Garbled(String),
     /// This gateway accepts no connection. Nothing was sent.
     Unreachable(String),
     /// A temporary failure. With `in_doubt`, a write may have taken effect.
@@ -99,7 +101,8 @@ impl RetryState {
     /// Handles the outcome of a try. `elapsed` counts from the start of the first try.
     pub fn on_try<T>(&mut self, tried: Try<T>, elapsed: Duration) -> Next<T> {
         self.count += 1;
-        self.unusable = if matches!(tried, Try::Unusable(_)) { self.unusable + 1 } else { 0 };
+        self.unusable = if matches!(tried, Try::Unusable(_) | Try::Garbled(_)) { self.unusable + 1 } else { 0 };
+        self.in_doubt |= self.key.is_some() && matches!(tried, Try::Garbled(_));
         self.was_reached |= !matches!(tried, Try::Unreachable(_));
         let (error, retry_after) = match tried {
             Try::Done(answer) => return Next::End(Ok(answer)),
@@ -111,10 +114,10 @@ impl RetryState {
                 self.in_doubt = false;
                 (self.unavailable(problem.to_string()), None)
             }
-            Try::Unusable(why) if self.unusable >= self.gateways && !self.in_doubt => {
+            Try::Unusable(why) | Try::Garbled(why) if self.unusable >= self.gateways && !self.in_doubt => {
                 return Next::End(Err(Error::Unusable(why)));
             }
-            Try::Unusable(why) => (self.unavailable(why), None),
+            Try::Unusable(why) | Try::Garbled(why) => (self.unavailable(why), None),
             Try::Unreachable(why) if !self.was_reached => (Error::Unreachable(why), None),
             Try::Unreachable(why) => (self.unavailable(why), None),
             Try::Transient { why, in_doubt, retry_after } => {
@@ -229,6 +232,13 @@ mod tests {
         doubtful.on_try(answer(504, "outcome_unknown"), Duration::ZERO);
         let end = doubtful.on_try(answer(500, "write_failed"), Duration::ZERO);
         assert!(matches!(end, Next::End(Err(Error::Unavailable { in_doubt: Some(_), .. }))), "{end:?}");
+    }
+
+    #[test]
+    fn s3_a_write_with_a_garbled_response_is_in_doubt() {
+        let mut tries = tries(1, None);
+        let end = tries.on_try::<()>(Try::Garbled("cut off".to_owned()), SECOND * 31);
+        assert_eq!(end, Next::End(Err(Error::Unavailable { reason: "cut off".to_owned(), in_doubt: tries.key })));
     }
 
     #[test]

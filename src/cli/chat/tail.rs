@@ -44,8 +44,9 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
             if let Some(message) = &event.message {
                 names.look_up(&client, message.channel.0).await;
             } else if let Some(channel) = &event.channel {
-                // Any event about a channel may follow a rename.
-                names.forget(channel.name);
+                if event.r#type == "channel_changed" {
+                    names.forget(channel.name); // It may have been renamed.
+                }
                 names.look_up(&client, channel.name).await;
             }
             say(line(&event, &names, paint));

@@ -32,7 +32,7 @@ pub struct OnCallTeamJson {
     pub channel: String,
     /// Whether the caller is a member or an admin.
     pub may_edit: bool,
-    /// The people whom a step foreverybody rings.
+    /// The people whom a step for everybody rings.
     pub members: Vec<String>,
     pub rotation: RotationJson,
     /// A later one wins over an earlier one.

@@ -141,17 +141,19 @@ pub(super) async fn content(
     let mut response = head(request, range.as_ref().map_or(StatusCode::OK, |_| StatusCode::PARTIAL_CONTENT), tag, info);
     response.insert_header((ACCEPT_RANGES, "bytes"));
     let file = context.api.service.file(context.caller.if_authenticated()?, id);
+    let mut beginning = None;
     if let Some(Range { start, end }) = &range {
         response.insert_header((CONTENT_RANGE, format!("bytes {start}-{}/{}", end - 1, info.bytes)));
-        if served_type(info.kind.as_str()) == BYTES
-            && let Some(encoding) = encoding_of_text(&file.read_at(0).await?)
-        {
-            response.insert_header((CONTENT_TYPE, format!("{BYTES}; charset={}", encoding.name())));
+        if served_type(info.kind.as_str()) == BYTES {
+            beginning = file.read_at(0).await.ok();
         }
+    }
+    if let Some(encoding) = beginning.as_deref().and_then(encoding_of_text) {
+        response.insert_header((CONTENT_TYPE, format!("{BYTES}; charset={}", encoding.name())));
     }
 
     let range = range.unwrap_or(0..info.bytes);
-    let parts = parts(file, range.clone()).await?;
+    let parts = parts(file, range.clone(), beginning).await?;
     Ok(response.body(acceptor::keep_alive(SizedStream::new(range.len() as u64, Box::pin(parts)))))
 }
 
@@ -199,10 +201,19 @@ pub(super) fn head(request: &HttpRequest, status: StatusCode, tag: EntityTag, in
 }
 
 /// Reads the first part before the head is sent, so that an unreadable file gets an error, and not a broken connection.
-async fn parts(file: StoredFile, range: Range<u32>) -> Result<impl Stream<Item = io::Result<Bytes>> + use<>, ApiError> {
+/// `beginning` is the part at offset 0, if it has been read already.
+async fn parts(
+    file: StoredFile,
+    range: Range<u32>,
+    beginning: Option<Bytes>,
+) -> Result<impl Stream<Item = io::Result<Bytes>> + use<>, ApiError> {
     let Range { start, end } = range;
     let offset = start - start % PART_BYTES_MAX;
-    let first = if offset < end { Some(file.read_at(offset).await?) } else { None };
+    let first = match beginning {
+        _ if offset >= end => None,
+        Some(part) if offset == 0 => Some(part),
+        _ => Some(file.read_at(offset).await?),
+    };
     Ok(try_unfold((file, offset, first), move |(file, offset, read)| async move {
         let part = match read {
             _ if offset >= end => return Ok(None),

@@ -184,7 +184,7 @@ impl Update {
     }
 }
 
-/// Polls instead of following the feed, because the feed would cost the gateway work forevery write of the cluster.
+/// Polls instead of following the feed, because the feed would cost the gateway work for every write of the cluster.
 async fn last_item(api: Api, caller: Caller<'static>) -> StreamItem {
     let signed_out = async {
         loop {

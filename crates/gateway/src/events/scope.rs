@@ -61,7 +61,7 @@ impl Joined {
 pub(super) struct Scope {
     wanted: Wanted,
     joined: Joined,
-    /// The people whose profiles the client wants, sorted. `None` foreverybody.
+    /// The people whose profiles the client wants, sorted. `None` for everybody.
     named_people: Option<Vec<UserName>>,
     /// Guests who have just become members. The client gets the next profile event of each, even if it has not named
     /// them.

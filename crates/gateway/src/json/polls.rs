@@ -1,4 +1,4 @@
-//! The JSON of a poll. It is the same forevery reader.
+//! The JSON of a poll. It is the same for every reader.
 
 use super::Instant;
 use lockstep_chat::{Poll, UserName};

@@ -22,7 +22,7 @@ const DOCUMENT_BYTES_MAX: usize = 16 << 10;
 /// The URLs of a registered client are part of its id, which must fit into a URL.
 const REDIRECTS_BYTES_MAX: usize = 1_000;
 const REGISTRATION_LIFE_US: u64 = 400 * 24 * 3_600 * 1_000_000;
-/// Stands forevery program on the person's own computer.
+/// Stands for every program on the person's own computer.
 pub const LOCAL: &str = "localhost";
 /// Desktop programs whose scheme is no reversed domain. Many other schemes pass their URL on to a website.
 const PROGRAM_SCHEMES: [&str; 8] =

@@ -1,5 +1,5 @@
 // Splits a stored text into lines, items and code blocks, in linear time. Mirrors `crates/text/src/blocks.rs`.
-// `crates/text/tests/cases.json` tests both parsers, and `docs/use/formatting.md` describes the markup.
+// `crates/text/tests/cases.json` tests both parsers, and `docs/use/writing.md` describes the markup.
 // deno-lint-ignore-file texts/untranslated
 
 /** @import { Block } from "./parts.js" */

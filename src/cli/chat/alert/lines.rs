@@ -126,6 +126,7 @@ fn happening(entry: &AlertMoment, card: &AlertJson) -> String {
         MomentType::Accepted => format!("the ring for {people} was accepted by {}", listed(&entry.ways)),
         MomentType::Refused => format!("the ring for {people} was refused by {}", listed(&entry.ways)),
         MomentType::Untaken => "no device took the ring".to_owned(),
+        MomentType::Unknown => "an event of a later release".to_owned(),
     }
 }
 

@@ -206,6 +206,14 @@ mod tests {
     }
 
     #[test]
+    fn a_problem_of_a_later_release_is_shown() {
+        let mut fields = cluster(&["primary"], &[]);
+        fields["problems"] = json!([{ "id": "novel", "kind": "novel", "cause": "It is new", "remedy": "Read on" }]);
+        let screen = screen(&fields, false, usize::MAX);
+        assert!(screen.contains(&"WARNING: It is new. Read on.".to_owned()), "{screen:#?}");
+    }
+
+    #[test]
     fn the_details_show_the_view_and_its_changes() {
         let screen = screen(&cluster(&["primary", "offline"], &["voting"]), true, usize::MAX).join("\n");
         for part in [

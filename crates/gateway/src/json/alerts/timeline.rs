@@ -91,6 +91,9 @@ pub enum MomentType {
     Accepted,
     Refused,
     Untaken,
+    /// A command has received a type of a later release.
+    #[serde(other)]
+    Unknown,
 }
 
 fn cause_name(cause: RestartCause) -> &'static str {

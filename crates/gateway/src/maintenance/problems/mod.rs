@@ -96,12 +96,18 @@ impl Kind {
 pub struct Problem {
     /// It stays the same while the problem lasts.
     pub id: String,
+    #[serde(deserialize_with = "kind_or_job")]
     pub kind: Kind,
     /// The `host` of the machine that has the problem.
     pub machine: Option<String>,
     /// One or more sentences, without the last full stop.
     pub cause: String,
     pub remedy: String,
+}
+
+/// `lockstep status` must also show a problem of a kind that a later release has added.
+fn kind_or_job<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Kind, D::Error> {
+    Ok(Kind::deserialize(serde_json::Value::deserialize(deserializer)?).unwrap_or(Kind::Job))
 }
 
 impl Problem {

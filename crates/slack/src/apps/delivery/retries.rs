@@ -1,4 +1,4 @@
-//! The schedule of one event, forevery transport: three quick tries, then growing pauses for 24 hours.
+//! The schedule of one event, for every transport: three quick tries, then growing pauses for 24 hours.
 
 use std::time::Duration;
 

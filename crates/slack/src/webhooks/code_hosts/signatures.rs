@@ -1,4 +1,4 @@
-//! Checks that the sender knows the webhook's secret. This holds forevery format, or a forger would choose Slack's.
+//! Checks that the sender knows the webhook's secret. This holds for every format, or a forger would choose Slack's.
 
 use super::{Host, header};
 use crate::methods::refused::SlackError;

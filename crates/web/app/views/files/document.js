@@ -113,7 +113,7 @@ function Plain({ file, close }) {
   const encoding = chosen || (part ? encodingOf(part) : "utf-8");
   const cutAt = !isLong ? undefined : isAtEnd ? "start" : "end";
   const text = useMemo(() => part ? textOf(part.bytes, encoding, cutAt) : null, [part, encoding]);
-  const isBinary = !chosen && text?.includes("\0");
+  const isBinary = !chosen && text?.slice(0, 8_192).includes("\0");
   const showEnd = (/** @type {boolean} */ isOn) => {
     // Only the beginning has the mark of UTF-16.
     if (encoding.startsWith("utf-16")) choose(encoding);
