@@ -66,7 +66,7 @@ and so have a demo that runs in this folder and a server of `lockstep serve`. `-
 const METRICS: &str = "\
 # Metrics
 
-Every process serves these metrics for Prometheus. [Monitoring](../run/monitoring.md) explains the ports and the alerts.
+Every process serves these metrics for Prometheus. [Monitoring](../operate/monitoring.md) explains the ports and the alerts.
 A histogram has the series `_bucket`, `_sum` and `_count`.
 ";
 
