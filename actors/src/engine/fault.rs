@@ -25,7 +25,7 @@ pub(super) fn engine_error(error: fjall::Error) -> TableError {
     let reason = error.to_string();
     match error {
         fjall::Error::Io(error) | fjall::Error::Storage(fjall::LsmError::Io(error)) if !is_damage(&error) => {
-            TableError::of_io(error.kind(), reason)
+            super::errors::io_failure(&error, reason)
         }
         fjall::Error::Poisoned => {
             TableError::Engine("an earlier write failed. The engine's previous log line has the cause".to_owned())

@@ -168,8 +168,10 @@ impl Client {
 }
 
 fn header_value(what: &str, text: &str) -> Result<HeaderValue, Error> {
-    let value = HeaderValue::from_str(text).ok().filter(|_| text.is_ascii());
-    value.ok_or_else(|| Error::Invalid(format!("{what} must be visible ASCII characters")))
+    match HeaderValue::from_str(text) {
+        Ok(value) if text.is_ascii() => Ok(value),
+        _ => Err(Error::Invalid(format!("{what} must be visible ASCII characters"))),
+    }
 }
 
 #[cfg(test)]

@@ -58,7 +58,7 @@ impl Problem {
 impl fmt::Display for Problem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.code.is_empty() {
-            return write!(f, "{}answered {}, as no Lockstep gateway does", self.detail, self.status);
+            return write!(f, "{}did not respond like a Lockstep gateway: status {}", self.detail, self.status);
         }
         if let Some(field) = &self.field {
             write!(f, "{field}: ")?;
@@ -76,6 +76,6 @@ mod tests {
         let body = br#"{"code": "invalid_argument", "field": "text", "detail": "must not be empty"}"#;
         assert_eq!(Problem::read(400, body).to_string(), "text: must not be empty (invalid_argument)");
         let strange = Problem::read(403, b"<html>");
-        assert_eq!(strange.to_string(), "answered 403, as no Lockstep gateway does");
+        assert_eq!(strange.to_string(), "did not respond like a Lockstep gateway: status 403");
     }
 }

@@ -160,10 +160,10 @@ mod tests {
     }
 
     #[test]
-    fn a_file_that_cannot_be_edited_names_the_key() {
-        for broken in ["[a]\nc = info", "[a"] {
+    fn a_file_that_cannot_be_edited_names_the_cause() {
+        for (broken, cause) in [("[a]\nc = info", "`a.b` cannot be changed"), ("[a", "line 1 is not TOML")] {
             let error = edited(broken, 1).expect_err("it is not TOML").to_string();
-            assert!(error.contains("`a.b` cannot be changed"), "{error}");
+            assert!(error.contains(cause), "{error}");
         }
     }
 

@@ -119,7 +119,7 @@ struct Snooze {
 
 #[derive(Debug, Args)]
 struct Writer {
-    /// The idempotency key of an earlier attempt, to retry it safely
+    /// An idempotency key. The command takes effect only once for each key
     #[arg(long)]
     key: Option<String>,
     #[command(flatten)]

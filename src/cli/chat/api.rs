@@ -30,7 +30,7 @@ pub struct Target {
     /// The username [default: LOCKSTEP_USER, else anonymous]
     #[arg(long, value_name = "NAME", allow_hyphen_values = true)]
     user: Option<String>,
-    /// Seconds to retry while the cluster is unavailable [default: 30; 1 for a read if no gateway is reachable]
+    /// Seconds to retry while the cluster is unavailable [default: 30, but a read gives up after 1 if no gateway is reachable]
     #[arg(long = "patience", value_name = "SECONDS")]
     pub timeout: Option<u64>,
     /// Print the result as JSON
@@ -107,9 +107,11 @@ impl From<Error> for CommandError {
 /// The error and the next step. The text is escaped, because it may quote an untrusted server.
 fn explain(error: &Error) -> String {
     let next = match error {
-        Error::Unreachable(_) => ". `lockstep demo` starts a cluster on this machine, and --gateway names another one",
+        Error::Unreachable(_) => {
+            ". Check that the server is running, name another one with --gateway, or start `lockstep demo`"
+        }
         Error::Refused(problem) if problem.status == 401 => {
-            ". Put a token into LOCKSTEP_TOKEN: `lockstep token create USER NAME --config FILE` makes one"
+            ". Put a valid token into LOCKSTEP_TOKEN: `lockstep token create USER NAME --config FILE` makes one"
         }
         Error::Invalid(_) | Error::Refused(_) | Error::Unusable(_) | Error::Unavailable { .. } => "",
     };

@@ -14,7 +14,7 @@ pub struct Edit {
     id: String,
     /// The new text, or `-` to read it from standard input
     text: String,
-    /// The idempotency key of an earlier attempt, to retry it safely
+    /// An idempotency key. The command takes effect only once for each key
     #[arg(long)]
     key: Option<String>,
     #[command(flatten)]
@@ -25,7 +25,7 @@ pub struct Edit {
 pub struct Delete {
     /// The message's id, such as 1700000000.000123
     id: String,
-    /// The idempotency key of an earlier attempt, to retry it safely
+    /// An idempotency key. The command takes effect only once for each key
     #[arg(long)]
     key: Option<String>,
     #[command(flatten)]

@@ -16,7 +16,7 @@ pub struct Arguments {
     id: String,
     /// The channel to which the thread moves
     channel: String,
-    /// The idempotency key of an earlier attempt, to retry it safely
+    /// An idempotency key. The command takes effect only once for each key
     #[arg(long)]
     key: Option<String>,
     #[command(flatten)]

@@ -20,7 +20,7 @@ use std::process::ExitCode;
 
 #[derive(Debug, Args)]
 pub struct Arguments {
-    /// The channel. '#name' always means the public one
+    /// The channel. '#name' always means the public one.
     ///
     /// For a private channel, use the name that `lockstep conversations` prints, not its title.
     channel: String,
@@ -36,7 +36,7 @@ pub struct Arguments {
     /// A file to attach. May be repeated
     #[arg(long = "file", value_name = "PATH")]
     files: Vec<PathBuf>,
-    /// The idempotency key of an earlier attempt, to retry it safely
+    /// An idempotency key. The command takes effect only once for each key
     #[arg(long, allow_hyphen_values = true)]
     key: Option<String>,
     #[command(flatten)]

@@ -13,7 +13,7 @@ pub struct Arguments {
     /// Remove the star
     #[arg(long)]
     remove: bool,
-    /// The idempotency key of an earlier attempt, to retry it safely
+    /// An idempotency key. The command takes effect only once for each key
     #[arg(long)]
     key: Option<String>,
     #[command(flatten)]

@@ -25,7 +25,7 @@ pub const DEMOS: [&str; 2] = [demo::DIR, demo::SAMPLE_DIR];
 // The flag of a command that works with the settings of any process. A doc comment would become the command's help.
 #[derive(Debug, Args)]
 pub struct SettingsFile {
-    /// The settings of any node or gateway, for the seeds and the secret [default: LOCKSTEP_CONFIG, else a process in
+    /// The settings file of any data node or gateway of the cluster [default: LOCKSTEP_CONFIG, else a process in
     /// /var/lib/lockstep, or a demo in this folder]
     #[arg(long, value_name = "FILE", value_parser = typed_path())]
     config: Option<PathBuf>,

@@ -83,6 +83,8 @@ fn a_reply_that_meets_a_move_continues_in_the_new_channel() {
 
     team.ask("POST", &format!("/v1/messages/{id}/move"), &json!({ "channel": "elsewhere" }));
     team.ada.type_keys(&ENTER.to_string());
+    team.ada.wait_for(button("Continue in #elsewhere"));
+    team.pictures("reply-to-moved-thread");
     team.ada.click(button("Continue in #elsewhere"));
     team.until("the draft", r#"return one("composer", one("thread"))?.innerText === "Half a thought""#);
 }

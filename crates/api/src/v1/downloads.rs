@@ -138,23 +138,32 @@ pub(super) async fn content(
         return Ok(head(request, StatusCode::NOT_MODIFIED, tag, info).finish());
     }
     let range = byte_range::requested(request, info.bytes, &tag)?;
+    let file = context.api.service.file(context.caller.if_authenticated()?, id);
     let mut response = head(request, range.as_ref().map_or(StatusCode::OK, |_| StatusCode::PARTIAL_CONTENT), tag, info);
     response.insert_header((ACCEPT_RANGES, "bytes"));
-    let file = context.api.service.file(context.caller.if_authenticated()?, id);
-    let mut beginning = None;
-    if let Some(Range { start, end }) = &range {
-        response.insert_header((CONTENT_RANGE, format!("bytes {start}-{}/{}", end - 1, info.bytes)));
-        if served_type(info.kind.as_str()) == BYTES {
-            beginning = file.read_at(0).await.ok();
-        }
-    }
-    if let Some(encoding) = beginning.as_deref().and_then(encoding_of_text) {
-        response.insert_header((CONTENT_TYPE, format!("{BYTES}; charset={}", encoding.name())));
-    }
-
+    let beginning = if let Some(range) = &range { describe(&mut response, range, &file, info).await } else { None };
     let range = range.unwrap_or(0..info.bytes);
     let parts = parts(file, range.clone(), beginning).await?;
     Ok(response.body(acceptor::keep_alive(SizedStream::new(range.len() as u64, Box::pin(parts)))))
+}
+
+/// Adds the headers of a range. Returns the beginning of the file, if they have needed it.
+async fn describe(
+    response: &mut HttpResponseBuilder,
+    range: &Range<u32>,
+    file: &StoredFile,
+    info: &FileInfo,
+) -> Option<Bytes> {
+    response.insert_header((CONTENT_RANGE, format!("bytes {}-{}/{}", range.start, range.end - 1, info.bytes)));
+    if served_type(info.kind.as_str()) != BYTES {
+        return None;
+    }
+
+    let beginning = file.read_at(0).await.ok()?;
+    if let Some(encoding) = encoding_of_text(&beginning) {
+        response.insert_header((CONTENT_TYPE, format!("{BYTES}; charset={}", encoding.name())));
+    }
+    Some(beginning)
 }
 
 /// The encoding of a text file that begins with these bytes, unless it is UTF-8. The web app's viewer asks for ranges, and

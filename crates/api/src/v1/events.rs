@@ -43,7 +43,8 @@ parameters! {
     pub(super) struct Filter {
         /// Only events after this position. Without it, the events begin now. A position from another cluster gets
         /// `reset`, and so does one that is more than 10,000 log entries behind (2,000 with `joined=true`). Entries
-        /// with only personal events do not count towards that limit.
+        /// with only personal events do not count towards that limit. A position that lies ahead of the cluster gets
+        /// `reset` only after a wait, because the gateway itself may be behind.
         after: Option<Position>,
         /// Only events of this channel. It may be repeated.
         channel: Vec<ChannelName>,

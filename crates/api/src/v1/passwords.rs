@@ -36,7 +36,7 @@ pub(super) struct NewPassword {
     /// The secret of a password link. If it is given, `old` is ignored. A link works once and for a week, and a newer
     /// link replaces it.
     secret: Option<String>,
-    /// With `secret`: the username that the first person of a new team chooses. The account `admin` is then disabled.
+    /// With `secret`: the username that the first person of a new team chooses. The account `admin` is then deleted.
     handle: Option<String>,
     /// The caller's current password.
     old: Option<String>,

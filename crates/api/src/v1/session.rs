@@ -264,12 +264,16 @@ where
     let is_current = stored(context, &user).await? == checked;
     let finished = if is_current { pass.finish(context, &user, id).await } else { Err(ApiError::WrongPassword) };
     if finished.is_err() {
-        // A failure is ignored: the token is never sent, and a concurrent password change may have revoked it already.
-        let _ = context.write_as((user.clone(), Proof::Gateway), None, RevokeToken { user: user.clone(), id }).await;
+        discard(context, &user, id).await;
     }
     let answer = SignedIn { user: Some(user.as_str()), recovery_codes: finished? };
     context.api.service.report_sign_in(&user, id, context.address).await;
     Ok(Reply::of(&answer)?.with_cookies(cookies::set(context.api, Identity::Token(&token))))
+}
+
+/// A failure is ignored: the token is never sent, and a concurrent password change may have revoked it already.
+async fn discard(context: &Context<'_>, user: &UserName, id: TokenId) {
+    let _ = context.write_as((user.clone(), Proof::Gateway), None, RevokeToken { user: user.clone(), id }).await;
 }
 
 /// Replaces the browser session, without any check. Returns the new token and its id.

@@ -30,11 +30,6 @@ pub enum TableError {
 }
 
 impl TableError {
-    /// A failure of the disk or the file system. `text` describes it.
-    pub fn of_io(kind: std::io::ErrorKind, text: String) -> Self {
-        if kind == std::io::ErrorKind::StorageFull { Self::DiskFull(text) } else { Self::Engine(text) }
-    }
-
     /// Advice for the operator, to append to the error text. Empty if that text is enough.
     pub fn remedy(&self) -> &'static str {
         match self {

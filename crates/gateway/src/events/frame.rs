@@ -33,7 +33,8 @@ struct Encoded {
     stream: Bytes,
 }
 
-/// Every event has the first four fields. The others depend on its type.
+/// Every event has `id`, `type`, `at` and `user`. The other fields depend on its type. The notice `reset` has only `type`
+/// and `position`, from which the stream continues.
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = Event)]
 pub struct EventJson<'a> {

@@ -123,6 +123,9 @@ fn outlook(cluster: &ClusterJson<'_>) -> Option<String> {
         Some(MachinesJson { count: 1, .. }) => {
             "High availability: none, because everything runs on one machine.".to_owned()
         }
+        Some(MachinesJson { at_once: 0, needed, .. }) => {
+            format!("High availability: none at the moment. The chat stops if {} fails.", safe(&needed.join(" or ")))
+        }
         Some(machines) => format!("High availability: {}.", safe(&machines.text)),
         None => format!("Cause: {}.", safe(&outlook.text)),
     })
@@ -190,7 +193,7 @@ mod tests {
         let mut fields = cluster(&["primary", "offline"], &[]);
         fields["machines"] = json!([machine(1, "healthy"), machine(2, "down")]);
         fields["outlook"]["machines"] =
-            json!({ "text": "the cluster stops without 10.0.0.1", "count": 2, "at_once": 0, "needed": [] });
+            json!({ "text": "the cluster stops without 10.0.0.1", "count": 2, "at_once": 0, "needed": ["10.0.0.1"] });
 
         let expected = [
             "Lockstep is degraded: it serves requests, but a data node or a gateway is missing.",
@@ -199,7 +202,7 @@ mod tests {
             "chat-1 (10.0.0.1)  healthy  5.0 MiB    node-1 (primary)",
             "chat-2 (10.0.0.2)  down                node-2 (offline)",
             "",
-            "High availability: the cluster stops without 10.0.0.1.",
+            "High availability: none at the moment. The chat stops if 10.0.0.1 fails.",
             "Last backup: none is known",
         ];
         assert_eq!(screen(&fields, false, usize::MAX), expected);

@@ -3,6 +3,7 @@
 use super::{AlertDeed, AlertJson, TargetFields, severity_name, way_name};
 use crate::json::Instant;
 use lockstep_chat::{AlertActor, AlertStory, Happening, RestartCause, RingWay, SilenceKind, TimelineEntry, UserName};
+use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -109,9 +110,9 @@ fn cause_name(cause: RestartCause) -> &'static str {
 }
 
 impl AlertMoment {
-    fn of(TimelineEntry { at, what }: &TimelineEntry) -> Self {
-        let plain = |kind: MomentType| Self {
-            at: Instant(*at),
+    fn plain(at: Timestamp, kind: MomentType) -> Self {
+        Self {
+            at: Instant(at),
             r#type: kind,
             user: None,
             restore: false,
@@ -126,7 +127,11 @@ impl AlertMoment {
             severity: None,
             cause: None,
             until: None,
-        };
+        }
+    }
+
+    fn of(TimelineEntry { at, what }: &TimelineEntry) -> Self {
+        let plain = |kind| Self::plain(*at, kind);
         let of_members = |kind: MomentType, members: &[String], count: u32| Self {
             members: Some(members.to_vec()),
             count: Some(count),

@@ -103,7 +103,8 @@ export function Join({ handle: given, secret, code }) {
   const handle = chosen ?? ((mayChoose && suggestedHandle(name)) || given || "");
   const [picture, setPicture] = useState(/** @type {Blob | null} */ (null));
   const namesake = useNamesake(name.trim());
-  useFocus("[name=display_name]");
+  // A password that is typed into the field with the known name would be shown to everybody.
+  useFocus(known ? "[name=password]" : "[name=display_name]", typed === null);
   const send = (/** @type {Record<string, string>} */ { password }) =>
     setPassword(
       code

@@ -15,7 +15,7 @@ function save(text) {
 export function Keywords() {
   const value = session.value?.keywords?.join(", ") ?? "";
   const hint = t(
-    "Separate them with commas. Whole words count, in any case, but not in muted conversations.",
+    "Separate them with commas. Only whole words match, and case does not matter. Muted conversations are ignored.",
   );
   return h(Setting, {
     name: "keywords",

@@ -27,7 +27,7 @@ const poster = () =>
       "div",
       null,
       h("p", { class: "motto" }, t("Say it once."), h("br"), t("It stays said.")),
-      h("p", null, t("Team chat on your own servers. With three, it keeps every message even when one fails.")),
+      h("p", null, t("Team chat on your own servers. On three servers, it loses no message if one of them fails.")),
     ),
   );
 

@@ -61,7 +61,7 @@ export function health(cluster) {
     const who = plural(aside.length, "{names} is set aside.", "{names} are set aside.", { names: subject(aside) });
     return judged("warn", words, `${who} ${stored}`);
   }
-  if (problems?.length) return judged("warn", t("Server needs attention"), `${problems[0].cause}.`);
+  if (problems?.length) return judged("warn", t("Check the server"), `${problems[0].cause}.`);
   if (nodes.length === 1) return judged("ok", t("Server healthy"), t("All is well: Lockstep runs on one data node."));
   if (!outlook.at_once) {
     return judged(

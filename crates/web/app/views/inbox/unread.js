@@ -188,7 +188,7 @@ export function Unread() {
   for (const key of keys) placed.add(key);
   const all = { type: "button", class: "tool worded", onClick: () => markAll(keys, threadsOf) };
   const cards = [...placed].slice(0, count).map((key) => h(Conversation, { key, name: key, threads: threadsOf(key) }));
-  const text = t("New messages of your conversations appear here, except those of muted ones.");
+  const text = t("New messages appear here, unless their conversation is muted.");
   const empty = isJoinedKnown.value && list.value
     ? h(Empty, { icon: "ok", title: t("You have read everything"), text })
     : h(Loading, { of: list });

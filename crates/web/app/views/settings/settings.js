@@ -126,7 +126,7 @@ const Writing = () => [
     ...ofBrowser("plain-field", plainField),
     kind: "switch",
     label: t("Write in a plain field"),
-    hint: t("The composer shows signs such as *bold* instead of formats."),
+    hint: t("The message box shows markup such as *bold* while you type."),
   }),
 ];
 

@@ -115,7 +115,7 @@ export function WaysIn() {
     !own && setting(t("Two-factor authentication"), null, h(Loading, { of: loaded, rows: 1 })),
     own?.password && setting(
       t("Two-factor authentication"),
-      t("Your password also needs a code from an app on your phone."),
+      t("Signing in also requires a code from an app on your phone."),
       h(FactRow, { icon: "shield", title: t("Authenticator app"), text: status, testid: "second-factor" }, buttons),
     ),
     own && provider && setting(

@@ -21,13 +21,13 @@ const STAND_IN = "data-stand-in";
 let trail = [];
 let frame = 0;
 
-/** Browsers heed `autofocus` only once for a page. @param {string} selector @param {boolean} [isWanted] */
+/** Browsers heed `autofocus` only once for a page. A new `selector` moves the focus again. @param {string} selector @param {boolean} [isWanted] */
 export function useFocus(selector, isWanted = true) {
   useEffect(() => {
     /** @type {HTMLElement | null} */
     const field = document.querySelector(selector);
     if (isWanted) field?.focus();
-  }, []);
+  }, [selector]);
 }
 
 /** Whether this holder of the focus is nothing that the user has chosen. @param {Element | null} element */
