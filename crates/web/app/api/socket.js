@@ -137,7 +137,7 @@ export class Socket {
         this.#asked.delete(n);
         this.#answers.delete(answered);
         if (response) resolve(response);
-        else reject(new Error(t("The server is not responding.")));
+        else reject(new Error(t("The server is unreachable.")));
       });
     });
     this.#answers.add(answered);

@@ -39,7 +39,7 @@ const line = (sign, text, action, onClick) => [
 function content() {
   if (isWaiting.value) return line("info", t("Many people are arriving right now. You will be connected in a moment."));
   if (!session.value && isOffline()) {
-    return line("offline", t("The server is not responding."), t("Try now"), connectNow);
+    return line("offline", t("The server is unreachable."), t("Try now"), connectNow);
   }
 
   const { state, isDown } = connection.value;
@@ -59,7 +59,7 @@ function content() {
     ];
     const kept = h("span", { class: "tall-only" }, hints);
     const text = navigator.onLine
-      ? [h("b", null, t("The server is not responding.")), kept, otherGateways()]
+      ? [h("b", null, t("The server is unreachable.")), kept, otherGateways()]
       : [h("b", null, t("You are offline.")), kept];
     return line("offline", text, t("Try now"), connectNow);
   }
