@@ -61,7 +61,7 @@ fn a_chain_of_backups_is_checked_and_restored_as_a_whole_with_a_warning() {
     site.operate(&["backup", "c", "--since", "b"]).is(0, &["the changes after"]);
     site.init("new", &[2], &[2]);
     let restored = site.run(&["restore", "a", "b", "c", "--config", "new/node-1/lockstep.toml", "--yes"]);
-    restored.is(0, &["has everything up to entry", "there are no newer data", "Repeat the removals"]);
+    restored.is(0, &["has everything up to entry", "no data newer than the backup", "revoke it again"]);
 
     site.run(&["backup", "check", "b"]).is(0, &["b is intact: the changes after"]);
     site.run(&["backup", "check", "a", "b", "c"]).is(0, &["3 backups are intact", "everything up to entry"]);

@@ -192,7 +192,7 @@ fn a_restore_without_newer_data_sends_no_overdue_message_and_is_a_risk() {
     operate(&cluster, "backup monday.backup").is(0, &[]);
 
     let printed = restore(&mut cluster, "lost", " --yes");
-    assert!(printed.contains("there are no newer data") && printed.contains("as drafts: 1."), "{printed}");
+    assert!(printed.contains("no data newer than the backup") && printed.contains("as drafts: 1."), "{printed}");
 
     let bob = Person(&cluster, &tokens["member"]);
     eventually("the notice", || bob.is_told("overdue").then_some(()));

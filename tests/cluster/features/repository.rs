@@ -358,7 +358,7 @@ fn a_restore_asks_without_newer_data_and_refuses_to_choose_between_histories() {
     heads.sort_by_key(fs::DirEntry::file_name);
     let first = heads[0].file_name().to_string_lossy().replace(".age", "");
     let restore = format!("restore vault --key-file key --at {first}");
-    operate(&cluster, &restore).is(2, &["there are no newer data", "Add --yes"]);
+    operate(&cluster, &restore).is(2, &["no data newer than the backup", "Add --yes"]);
     assert!(!cluster.data_dir(1).join("restoring").exists());
 
     // This cluster is like a trial: it backs up to the same address, and lacks the writes of the second backup.

@@ -99,13 +99,13 @@ impl Access {
                 Vec::from_iter(self.changes.iter().map(|change| format!("--keep-access undoes this: {change}")))
             }
             Source::NoNewerData => vec![format!(
-                "there are no newer data, so the restore knows of removals only up to the backup of {}. People who were \
-                 removed later get in again, and revoked tokens and replaced passwords work again",
+                "no data newer than the backup of {} was found. People who were removed after that time will be able \
+                 to sign in again, and revoked tokens and old passwords will work again",
                 self.until()
             )],
             Source::Diverged => {
-                let cause = "this machine's data come from an earlier restore, which has left out some changes of \
-                             access. Unless you restore with --keep-access, access stays as these data have it";
+                let cause = "an earlier restore on this machine discarded some changes to accounts and permissions. \
+                             They stay discarded unless you restore with --keep-access";
                 Vec::from_iter([cause.to_owned()].into_iter().chain(self.changes.clone()))
             }
         }
@@ -120,12 +120,18 @@ impl Access {
         let (title, list) = match self.source {
             Source::NoAccounts => return Vec::new(),
             Source::NoNewerData | Source::ChosenBackup => (
-                format!("Access is as it was at the backup of {until}. Repeat the removals since then that must hold."),
-                "These changes since the backup are undone:",
+                format!(
+                    "Accounts and permissions are restored as of the backup of {until}. If you revoked anyone's access \
+                     after that time, revoke it again."
+                ),
+                "These changes were made after the backup, and are undone:",
             ),
             Source::Newer | Source::Diverged => (
-                format!("Access is as it was at {until}. The restore knows of no removal after that time."),
-                "These changes since the backup stay. A restore with --keep-access would undo them:",
+                format!(
+                    "Accounts and permissions are restored as of {until}. If you revoked anyone's access after that \
+                     time, revoke it again."
+                ),
+                "These changes were made after the backup, and are kept. To undo them, restore with --keep-access:",
             ),
         };
 

@@ -7,6 +7,7 @@ use crate::cli::cluster::members::served;
 use crate::cli::cluster::status::delays::{distance, probation_of};
 use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
+use crate::cli::common::terminal::counted;
 use crate::settings::Settings;
 use lockstep_actors::gateway::{ClusterReport, GatewayHandle, NodePort};
 use lockstep_actors::wall_clock::now_s;
@@ -42,7 +43,8 @@ impl Welcome {
         if certificate.is_ok() {
             let place = if has_gateway { format!("at {}", settings.gateway_url()) } else { "as a data node".into() };
             say(format_args!(
-                "Lockstep serves {place}. Copies of the data: {copies}. `lockstep join-code` adds a machine."
+                "Lockstep serves {place}, and stores its data on {}. To add one, run `lockstep join-code`.",
+                counted(copies, "machine")
             ));
             advise(operator, settings).await;
         }

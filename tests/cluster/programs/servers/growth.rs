@@ -222,7 +222,7 @@ fn one_of_two_machines_changes_its_address_or_is_refused() {
         run("on 1 lockstep service install chat.example.com --proxy 127.0.0.1").is(0, &[]);
         let second = Server::ready(2, &format!("join {}", code(1)));
         run("on 1 ip address add 10.0.0.11/24 dev eth0").is(0, &[]);
-        run("on 1 lockstep service install --address 10.0.0.11").is(0, &["Copies of the data: 2"]);
+        run("on 1 lockstep service install --address 10.0.0.11").is(0, &["its data on 2 machines"]);
         let status = run("on 2 lockstep status --details");
         assert!(!status.is(0, &["10.0.0.11:7101"]).contains("10.0.0.1:"));
 

@@ -97,7 +97,7 @@ fn a_gateway_from_before_a_restore_does_not_claim_to_serve() {
         for server in [gateway, node, founder] {
             server.kill();
         }
-        run("on 1 lockstep restore monday.backup --replace").is(0, &["knows of no removal after"]);
+        run("on 1 lockstep restore monday.backup --replace").is(0, &["permissions are restored as of"]);
         let _restored = Server::ready(1, "serve");
         run("on 3 lockstep service install").is(1, &["before a restore", "empty its folder"]);
     });

@@ -93,7 +93,7 @@ fn the_service_prints_the_link_backs_up_and_is_restored_as_the_manual_says() {
 
         // The machines share /etc.
         run("rm /etc/systemd/system/lockstep.service").is(0, &[]);
-        run(&format!("on 2 lockstep service join {}", code(1))).is(0, &["Copies of the data: 2"]);
+        run(&format!("on 2 lockstep service join {}", code(1))).is(0, &["its data on 2 machines"]);
         run(&curl(2, "/v1/channels")).is(0, &["HTTP/1.1 401"]);
     });
 }

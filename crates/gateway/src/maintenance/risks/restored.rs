@@ -19,8 +19,8 @@ pub(super) fn find(facts: &Facts<'_>) -> Option<Risk> {
             "The server was restored to the backup of {at}. Access that was revoked after the time that the restore reported may work again"
         )
     };
-    let remedy = "Repeat the removals of people, members, tokens and devices since that time, and replace again the \
-                  passwords and secrets that were replaced since. Then accept this risk";
+    let remedy = "If you removed people, channel members, tokens or devices after that time, remove them again. Do the \
+                  same for passwords and secrets that you replaced. Then accept this risk";
     Some(risk(RESTORED, &cause, remedy))
 }
 
