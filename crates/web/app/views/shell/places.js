@@ -38,7 +38,6 @@ const SCREENS = [
   [t("Browse channels"), "/channels", "globe", () => !isGuest()],
   [t("People"), "/people", "people"],
   [t("Custom emoji"), "/emoji", "smile", () => isShared() && !isGuest()],
-  [t("Pinned"), "/stars", "pin"],
   [t("Search|noun"), "/search", "search"],
   [t("Settings"), "/settings", "settings", undefined, t("preferences options|words that find the settings")],
   [t("Cluster"), "/cluster", "node", () => !isGuest() && !isAdmin()],
