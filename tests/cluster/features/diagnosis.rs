@@ -54,9 +54,10 @@ fn a_missing_gateway_degrades_the_cluster_until_it_is_removed() {
     site.wait_for(&["channels", "--gateway", &gateway(&site, 3)], 0, &[]);
     site.start(&["gateway-2"]);
     site.wait_for(&["channels", "--gateway", &gateway(&site, 2)], 0, &[]);
-    let status = site.operate(&["status"]).text;
+    let status = site.operate(&["status", "--details"]).text;
+    let (_, processes) = status.split_once("\nPROCESS").expect("the table of processes");
     for name in ["gateway-1 ", "gateway-2 ", "gateway-3 "] {
-        assert_eq!(status.lines().filter(|line| line.starts_with(name)).count(), 1, "{name}has one row: {status}");
+        assert_eq!(processes.lines().filter(|line| line.starts_with(name)).count(), 1, "{name}has one row: {status}");
     }
     site.kill(&["gateway-2"]);
     let status =
