@@ -82,7 +82,7 @@ export async function setUpFactor({ handle, secret }, repeat, { reason = "", mor
 }
 
 /**
- * Sends a request, and asks for the second factor if the gateway wants it. It rejects if there is no first response.
+ * Sends a request, and prompts for a two-factor code if the gateway requires one. It rejects if the first request gets no response.
  * @template {string} Method
  * @template {string} Path
  * @param {Method} method @param {KnownPath<Method, Path>} path @param {Record<string, any>} [body]
